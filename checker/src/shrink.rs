@@ -170,7 +170,7 @@ fn shrunk(
         let Shrunk { mut operations, minimal, .. } = shrunk(&encoded, by, spec, shown, &[], options);
         operations.retain(|op| op.index() < history.len());
         return Shrunk {
-            history: history.stamped_subset(&operations),
+            history: history.stamped_subset(&operations, &[]),
             operations,
             pending: Vec::new(),
             judgement: None,

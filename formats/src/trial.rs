@@ -67,7 +67,10 @@ impl Alternative {
                 rebuilt::as_type(history, spec, functions, is_reversed)?.history.ok()?
             }
         };
-        Some(other.with_machines_of(history).with_time_unit(self.hint.mapping.units.start))
+        let is_retimed =
+            self.risk == Risk::LosesTimes || matches!(self.method, Method::ByClock | Method::Like(_));
+        let other = other.with_facts_of(history, |field| rebuilt::is_restored(field, is_retimed));
+        Some(other.with_time_unit(self.hint.mapping.units.start))
     }
 
     /// The parts of the history that this reading has [made](Self::read), if they are to be checked one by one.
@@ -88,7 +91,7 @@ impl Alternative {
             }
             _ => return None,
         };
-        Some(other.with_machines_of(part))
+        Some(other.with_facts_of(part, |field| rebuilt::is_restored(field, false)))
     }
 
     /// Whether it gives all reads other results, so that nothing was checked as it was recorded.

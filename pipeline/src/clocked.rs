@@ -39,17 +39,13 @@ fn with_times(history: &History, model: Model, settle: i64) -> Cow<'_, History> 
     let is_open = history.declared_spec().is_none()
         && history.default_initial() == Value::NULL
         && history.initial_values().len() == 0;
-    if (is_open || matches!(model, Model::Isolation(_)))
-        && let Some(transactions) = bank::as_transactions(history)
-    {
-        return Cow::Owned(transactions.with_machines_of(history));
-    }
+    let needs_transactions = is_open || matches!(model, Model::Isolation(_));
+    let transactions = needs_transactions.then(|| bank::as_transactions(history)).flatten();
+    let history = transactions.map_or(Cow::Borrowed(history), Cow::Owned);
+
     let measured =
-        matches!(model.on(history), Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
-    match measured && history.has_clock() {
-        true => Cow::Owned(history.by_clock()),
-        false => Cow::Borrowed(history),
-    }
+        matches!(model.on(&history), Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
+    if measured && history.has_clock() { Cow::Owned(history.by_clock()) } else { history }
 }
 
 /// The history that a result with this data type is about.

@@ -76,7 +76,7 @@ fn early_decision(
     let begun = Vec::from_iter(history.ops().filter(|&op| history.start(op) <= until));
     let is_open = |&op: &OpId| has_late_result(history, op, until) && history.outcome(op) == Outcome::Ok;
     let open = Vec::from_iter(begun.iter().copied().filter(is_open));
-    match check(&history.subset(&begun, &open)).ok()?.verdict {
+    match check(&history.stamped_subset(&begun, &open)).ok()?.verdict {
         Decision::Violated(early) => Some(Decision::Violated(early.renamed(&|op| begun[op.index()]))),
         unknown @ Decision::Unknown(_) => Some(unknown),
         Decision::Consistent(_) => None,

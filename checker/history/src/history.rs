@@ -17,6 +17,7 @@ mod columns;
 mod crashes;
 mod custom;
 mod datum;
+mod derive;
 mod effect;
 mod error;
 mod event;
@@ -32,6 +33,7 @@ pub mod mention;
 mod names;
 mod operation;
 pub mod orders;
+mod parts;
 mod provenance;
 mod recorded;
 mod subset;
@@ -47,6 +49,7 @@ pub use crashes::Crash;
 pub(crate) use custom::Defined;
 pub use custom::{CallTimes, CustomCall, CustomFault, CustomType, custom_call};
 pub use datum::Datum;
+pub use derive::Derivation;
 pub use effect::Effect;
 pub use error::HistoryError;
 pub use event::{Clock, Event, EventKind, LogLine, Stamp, Timestamp, units};
@@ -57,6 +60,7 @@ pub use lanes::lane_name;
 pub use machines::{Files, MadeUpTimes};
 pub use operation::{Micro, Operation};
 pub use orders::EventOrder;
+pub use parts::HistoryField;
 pub use provenance::MARKS_END;
 pub use value::{Value, Values};
 pub use versions::Clash;
@@ -83,31 +87,31 @@ impl History {
     /// The name inside a file of several histories; empty if it has none.
     #[must_use]
     pub fn name(&self) -> &str {
-        &self.name
+        &self.run.name
     }
 
     /// A process's name.
     #[must_use]
     pub fn process_name(&self, process: ProcessId) -> Value {
-        self.processes.get(process.index())
+        self.names.processes.get(process.index())
     }
 
     /// A key's name; `null` for the anonymous key.
     #[must_use]
     pub fn key_name(&self, key: KeyId) -> Value {
-        self.keys.get(key.index())
+        self.names.keys.get(key.index())
     }
 
     /// A lock's name.
     #[must_use]
     pub fn lock_name(&self, lock: LockId) -> Value {
-        self.locks.get(lock.index())
+        self.names.locks.get(lock.index())
     }
 
     /// The values that do not fit their handles.
     #[must_use]
     pub fn values(&self) -> &Values {
-        &self.values
+        &self.names.values
     }
 
     /// Crashes and annotations, in the order of the input.
@@ -119,7 +123,7 @@ impl History {
     /// The 1-based input line of the operation (of its invocation), or 0 if it was not read from lines.
     #[must_use]
     pub fn line(&self, op: OpId) -> u64 {
-        self.lines.get(op)
+        self.details.lines.get(op)
     }
 }
 
@@ -128,49 +132,49 @@ impl History {
     /// The number of processes.
     #[must_use]
     pub fn process_count(&self) -> usize {
-        self.processes.len()
+        self.names.processes.len()
     }
 
     /// The number of keys.
     #[must_use]
     pub fn key_count(&self) -> usize {
-        self.keys.len()
+        self.names.keys.len()
     }
 
     /// The number of locks.
     #[must_use]
     pub fn lock_count(&self) -> usize {
-        self.locks.len()
+        self.names.locks.len()
     }
 
     /// The number of replicas.
     #[must_use]
     pub fn replica_count(&self) -> usize {
-        self.replicas.len()
+        self.names.replicas.len()
     }
 
     /// A replica's name.
     #[must_use]
     pub fn replica_name(&self, replica: ReplicaId) -> Value {
-        self.replicas.get(replica.index())
+        self.names.replicas.get(replica.index())
     }
 
     /// The key of that name.
     #[must_use]
     pub fn find_key(&self, name: Value) -> Option<KeyId> {
-        self.keys.find(name).map(KeyId)
+        self.names.keys.find(name).map(KeyId)
     }
 
     /// The lock of that name.
     #[must_use]
     pub fn find_lock(&self, name: Value) -> Option<LockId> {
-        self.locks.find(name).map(LockId)
+        self.names.locks.find(name).map(LockId)
     }
 
     /// The process of that name.
     #[must_use]
     pub fn find_process(&self, name: Value) -> Option<ProcessId> {
-        self.processes.find(name).map(ProcessId)
+        self.names.processes.find(name).map(ProcessId)
     }
 
     /// A key that sorts the operations of one process into program order.
@@ -195,65 +199,65 @@ impl History {
     /// where there are no times.
     #[must_use]
     pub fn program_order(&self, process: ProcessId) -> &[OpId] {
-        let as_they_stand = || ProgramOrder::as_they_stand(&self.columns.process, self.processes.len());
+        let as_they_stand = || ProgramOrder::as_they_stand(&self.columns.process, self.names.processes.len());
         self.order.get_or_init(as_they_stand).of(process)
     }
 
     /// The replica at which an operation ran, if recorded.
     #[must_use]
     pub fn replica(&self, op: OpId) -> Option<ReplicaId> {
-        self.replica_of.get(&op).copied()
+        self.details.replica_of.get(&op).copied()
     }
 
     /// The recorded hint of an operation: a revision, an offset, a log index.
     #[must_use]
     pub fn hint(&self, op: OpId) -> Option<i64> {
-        self.hint_of.get(&op).copied()
+        self.details.hint_of.get(&op).copied()
     }
 
     /// The initial value of a key: the header's, or `null`.
     #[must_use]
     pub fn initial(&self, key: KeyId) -> Value {
-        self.initial_of.get(&key).copied().unwrap_or(self.initial)
+        self.header.initial_of.get(&key).copied().unwrap_or(self.header.initial)
     }
 
     /// The keys that have initial values of their own, in no particular order.
     pub fn initial_values(&self) -> impl ExactSizeIterator<Item = (KeyId, Value)> + '_ {
-        self.initial_of.iter().map(|(&key, &value)| (key, value))
+        self.header.initial_of.iter().map(|(&key, &value)| (key, value))
     }
 
     /// The header's initial value for the keys it does not name, `null` if it gives none.
     #[must_use]
     pub fn default_initial(&self) -> Value {
-        self.initial
+        self.header.initial
     }
 
     /// The same history under another name.
     #[must_use]
     pub fn with_name(mut self, name: &str) -> Self {
-        self.name = name.into();
+        self.run.name = name.into();
         self
     }
 
     /// The same history with a header that names this specification.
     #[must_use]
     pub fn with_spec(mut self, spec: &str) -> Self {
-        self.spec = Some(spec.into());
+        self.run.spec = Some(spec.into());
         self
     }
 
-    /// The same history, whose times were written in this way.
+    /// The same history with a header that names no specification.
     #[must_use]
-    pub fn with_written_clock(mut self, clock: Clock) -> Self {
-        self.written = clock;
+    pub fn without_spec(mut self) -> Self {
+        self.run.spec = None;
         self
     }
 
     /// The same history with another initial value for every key, as `--initial` sets it on the command line.
     #[must_use]
     pub fn with_initial(mut self, initial: &Datum) -> Self {
-        self.initial = self.values.datum(initial);
-        self.initial_of.clear();
+        self.header.initial = self.names.values.datum(initial);
+        self.header.initial_of.clear();
         self.settle_deletes();
         self
     }
@@ -279,15 +283,26 @@ impl History {
     pub fn with_initial_of(mut self, initial_of: impl IntoIterator<Item = (Datum, Datum)>) -> Self {
         // The keys that calls name need not be objects of the history.
         let has_calls = self.has(Function::Call);
+        // A read of a whole table also finds the rows that no step names.
+        let has_tables = self.has(Function::Txn)
+            && self.columns.micro_value.iter().any(|&value| self.values().is_map(value));
+        let plain = |history: &Self, name| history.values().plain(name).into_owned();
+        let mut rows = rustc_hash::FxHashSet::default();
+        if has_tables {
+            rows.extend((0..self.key_count()).map(|key| plain(&self, self.names.keys.get(key))));
+        }
+
         for (key, value) in initial_of {
-            if has_calls {
-                let name = self.values.datum(&key);
-                self.keys.intern(name);
+            if has_calls || has_tables {
+                let name = self.names.values.datum(&key);
+                if has_calls || rows.insert(plain(&self, name)) {
+                    self.names.keys.intern(name);
+                }
             }
-            let key = self.values.find(&key).and_then(|key| self.keys.find(key));
-            let value = self.values.datum(&value);
+            let key = self.names.values.find(&key).and_then(|key| self.names.keys.find(key));
+            let value = self.names.values.datum(&value);
             if let Some(key) = key {
-                self.initial_of.insert(KeyId(key), value);
+                self.header.initial_of.insert(KeyId(key), value);
             }
         }
         self.settle_deletes();
@@ -302,14 +317,14 @@ impl History {
     #[must_use]
     pub fn with_store(mut self, store: Arc<tribunal_versions::History>) -> Self {
         assert_eq!(self.len(), store.len(), "each operation has a picture");
-        self.store = Some(store);
+        self.run.store = Some(store);
         self
     }
 
     /// The answers of the versioned store, if this history stands for one.
     #[must_use]
     pub fn store(&self) -> Option<&tribunal_versions::History> {
-        self.store.as_deref()
+        self.run.store.as_deref()
     }
 
     /// Attaches the history of a log with offsets, in the same way as for a store.
@@ -319,14 +334,14 @@ impl History {
     #[must_use]
     pub fn with_log(mut self, log: Arc<tribunal_versions::log::Log>) -> Self {
         assert_eq!(self.len(), log.len(), "each operation has a picture");
-        self.log = Some(log);
+        self.run.log = Some(log);
         self
     }
 
     /// The answers of the log with offsets, if this history stands for one.
     #[must_use]
     pub fn log(&self) -> Option<&tribunal_versions::log::Log> {
-        self.log.as_deref()
+        self.run.log.as_deref()
     }
 
     /// Attaches the history of a stream with a tail, in the same way as for a store.
@@ -336,26 +351,26 @@ impl History {
     #[must_use]
     pub fn with_stream(mut self, stream: Arc<tribunal_versions::stream::Stream>) -> Self {
         assert_eq!(self.len(), stream.len(), "each operation has a picture");
-        self.stream = Some(stream);
+        self.run.stream = Some(stream);
         self
     }
 
     /// The answers of the stream with a tail, if this history stands for one.
     #[must_use]
     pub fn stream(&self) -> Option<&tribunal_versions::stream::Stream> {
-        self.stream.as_deref()
+        self.run.stream.as_deref()
     }
 
     /// Whether the operations only stand for another history, which is checked instead.
     #[must_use]
     pub fn is_picture(&self) -> bool {
-        self.store.is_some() || self.log.is_some() || self.stream.is_some() || self.is_protocol()
+        self.run.store.is_some() || self.run.log.is_some() || self.run.stream.is_some() || self.is_protocol()
     }
 
     /// The specification that the header names.
     #[must_use]
     pub fn declared_spec(&self) -> Option<&str> {
-        self.spec.as_deref()
+        self.run.spec.as_deref()
     }
 
     /// The lines of the replicas' logs, in the order of the input.

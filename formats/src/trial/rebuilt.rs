@@ -10,10 +10,28 @@ use crate::recording::Parsed;
 use crate::roles::{Part, Reading};
 use crate::{json, native, read};
 use rustc_hash::FxHashMap;
-use tribunal_history::history::{Datum, Function, History, KeyId, OpId, Value};
+use tribunal_history::history::{Datum, Function, History, HistoryField, KeyId, OpId, Value};
 use tribunal_history::spec::SpecKind;
 
 type Fields = Vec<(Box<str>, Datum)>;
+
+/// Whether the history of another reading takes a field from its source, because the lines do not have it. `is_retimed` means that
+/// the reading has other times.
+pub(super) fn is_restored(field: HistoryField, is_retimed: bool) -> bool {
+    use HistoryField::*;
+    match field {
+        Sources | Retries | TimeUnit | Resolution | MadeUp | Skew | Lanes | NoClients => true,
+        EventTimes | CountsEvents | TimeNotation => !is_retimed,
+        // Another reading has assumptions of its own, and may have another data type.
+        Doubts | CustomType | Original => false,
+        // The lines have these, or the history is never written.
+        Name | Spec | RunSettings | Excerpt | SparseVersions | SupposedVersions | Store | Offsets
+        | Stream | Protocol | Initial | InitialOf | Guards | VersionOrders | LineNumbers | Replicas
+        | LogicalTimes | Hints | Results | Deadlines | LeaseEnds | Levels | Versions | SettledVersions
+        | Impossibilities | Deletes | Drains | CutOff | Crashes | Annotations | ReplicaLogs
+        | SessionOrder => false,
+    }
+}
 
 pub(super) fn with_role(history: &History, role: &Reading) -> Option<Parsed> {
     if let Some(part) = role.part {

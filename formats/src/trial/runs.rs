@@ -54,7 +54,7 @@ pub(super) fn assumptions(history: &History) -> Vec<Assumption> {
 
 /// The histories of the runs. `firsts` are the places at which the later ones begin.
 pub(super) fn split(history: &History, firsts: &[usize]) -> Vec<History> {
-    ranges(history, firsts).map(|run| history.subset(&Vec::from_iter(ops(run)), &[])).collect()
+    ranges(history, firsts).map(|run| history.stamped_subset(&Vec::from_iter(ops(run)), &[])).collect()
 }
 
 fn ranges(history: &History, firsts: &[usize]) -> impl Iterator<Item = Range<usize>> {

@@ -195,7 +195,7 @@ impl PartHistory {
             for_each_key(&history, spec, |ops| Recording {
                 name: self.recording.name.clone(),
                 format: Format::Table,
-                history: Ok(history.subset(ops, &[]).with_spec(spec).with_written_clock(history.clock())),
+                history: Ok(history.subset(ops, &[]).with_spec(spec)),
                 notes: Vec::new(),
             })
         });

@@ -437,7 +437,7 @@ fn around(history: &History, op: OpId) -> Vec<OpId> {
 fn by_clocks(subject: Subject<'_>, operations: &[OpId], claims: &mut Claims<'_>) -> Option<OpId> {
     let history = subject.history;
     let whole = |op: &OpId| operations[op.index()];
-    let before = HappenedBefore::of(&history.stamped_subset(operations)).ok();
+    let before = HappenedBefore::of(&history.stamped_subset(operations, &[])).ok();
 
     let latest = before.as_ref().map(|before| before.order.iter().rev().map(whole).take(SHOWN).collect());
     let shown: Vec<OpId> = latest.unwrap_or_else(|| nearest(operations, None));

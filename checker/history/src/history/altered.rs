@@ -7,7 +7,7 @@ impl History {
     /// The same history, in which each transaction is the operation of its first step, and the header names this data type.
     pub(crate) fn without_transactions(&self, spec: Option<&str>) -> Self {
         let mut history = self.clone();
-        history.spec = spec.map(Into::into);
+        history.run.spec = spec.map(Into::into);
 
         let functions = &mut history.columns.function;
         for op in self.ops().filter(|&op| self.function(op) == Function::Txn) {
@@ -20,7 +20,7 @@ impl History {
     #[must_use]
     pub fn with_step(mut self, op: OpId, step: usize, value: &Datum) -> Self {
         let at = self.columns.first_micro(op) + step;
-        self.columns.micro_value[at] = self.values.datum(value);
+        self.columns.micro_value[at] = self.names.values.datum(value);
         self
     }
 
@@ -39,8 +39,9 @@ impl History {
     pub fn with_accesses(&self, accesses: Vec<(Function, Option<Datum>)>) -> Self {
         let mut copy = self.clone();
         let history = &mut *copy;
-        let intern =
-            |access: (_, Option<Datum>)| access.1.map_or(Value::ABSENT, |value| history.values.datum(&value));
+        let intern = |access: (_, Option<Datum>)| {
+            access.1.map_or(Value::ABSENT, |value| history.names.values.datum(&value))
+        };
 
         let columns = &mut history.columns;
         columns.function = accesses.iter().map(|access| access.0).collect();
@@ -50,7 +51,7 @@ impl History {
         columns.micro_object = self.ops().map(|op| self.micro(op).object).collect();
         columns.micro_value = accesses.into_iter().map(intern).collect();
 
-        history.spec = None;
+        history.run.spec = None;
         copy
     }
 
@@ -75,8 +76,8 @@ impl History {
     /// The same history, in which an operation returned another sum, fence or echo.
     #[must_use]
     pub fn with_returned(mut self, op: OpId, value: &Datum) -> Self {
-        let value = self.values.datum(value);
-        self.returned_of.insert(op, value);
+        let value = self.names.values.datum(value);
+        self.details.returned_of.insert(op, value);
         self
     }
 }

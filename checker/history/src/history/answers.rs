@@ -33,10 +33,10 @@ impl History {
     #[inline]
     #[must_use]
     pub fn returned(&self, op: OpId) -> Value {
-        if self.returned_of.is_empty() || self.outcome(op) != Outcome::Ok {
+        if self.details.returned_of.is_empty() || self.outcome(op) != Outcome::Ok {
             return Value::ABSENT;
         }
-        self.returned_of.get(&op).copied().unwrap_or(Value::ABSENT)
+        self.details.returned_of.get(&op).copied().unwrap_or(Value::ABSENT)
     }
 
     /// Whether the operation is an attempt that certainly failed, and so changed nothing.
@@ -70,35 +70,40 @@ impl History {
     /// The recorded end of the lease that an operation was given, or `None` without a lease.
     #[must_use]
     pub fn until(&self, op: OpId) -> Option<i64> {
-        self.until_of.get(&op).copied()
+        self.details.until_of.get(&op).copied()
     }
 
     /// The operation whose lease `end` ends, or `None` if it ends no lease. `end` comes after that operation.
     #[must_use]
     pub fn lease_of(&self, end: OpId) -> Option<OpId> {
-        if self.lease_of.is_empty() { None } else { self.lease_of.get(&end).copied() }
+        if self.details.lease_of.is_empty() { None } else { self.details.lease_of.get(&end).copied() }
     }
 
     /// The drains, in the order in which their removals were added.
     pub fn drains(&self) -> &[Drain] {
-        &self.drains
+        &self.details.drains
     }
 
     /// Whether some operation has an [`until`](Self::until).
     pub(crate) fn has_deadlines(&self) -> bool {
-        !self.until_of.is_empty()
+        !self.details.until_of.is_empty()
     }
 
     /// Whether some lease may end by itself.
     pub fn has_leases(&self) -> bool {
-        !self.lease_of.is_empty()
+        !self.details.lease_of.is_empty()
     }
 
     /// Whether an expiring value is written more than once. If so, its expiry alone does not show which write it ends.
     pub fn has_refreshed_values(&self) -> bool {
         let of_value = |end: &OpId| (self.function(*end) == Function::Cas).then(|| self.micro(*end));
-        let cells: FxHashSet<_> =
-            self.lease_of.keys().filter_map(of_value).map(|micro| (micro.key(), micro.value)).collect();
+        let cells: FxHashSet<_> = self
+            .details
+            .lease_of
+            .keys()
+            .filter_map(of_value)
+            .map(|micro| (micro.key(), micro.value))
+            .collect();
         let mut seen = FxHashSet::default();
         let writes = self.ops().filter(|&op| self.outcome(op) != Outcome::Fail && !cells.is_empty());
         let mut written =

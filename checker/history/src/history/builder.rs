@@ -16,23 +16,16 @@ mod stream;
 pub use pairing::Response;
 
 use super::error::HistoryError;
-use super::event::{Event, LogLine, PendingLog, Stamps};
-use super::impossible::Impossible;
-use super::lines::Lines;
-use super::machines::Machines;
-use super::names::Names;
+use super::event::{Event, LogLine, LogOrigin};
 use super::operation::{Micro, Operation};
-use super::provenance::Provenance;
+use super::parts::{Details, Dictionary, Header, Run};
 use super::{
-    Clock, Columns, Datum, KeyId, LockId, NEVER, OpId, OperationLevel, Outcome, ProcessId, ReplicaId, Value,
-    Values,
+    Clock, Columns, Datum, KeyId, LockId, NEVER, OpId, Outcome, ProcessId, ReplicaId, Value, Values,
 };
 use answers::Open;
 use busy::Busy;
 use in_flight::InFlight;
 use order::Marks;
-use rustc_hash::FxHashMap;
-use std::sync::Arc;
 
 /// Builds a [`History`](super::History): intern names and values, push operations (or invocations and responses),
 /// then [`finish`](HistoryBuilder::finish).
@@ -51,39 +44,15 @@ use std::sync::Arc;
 /// ```
 #[derive(Clone, Default, Debug)]
 pub struct HistoryBuilder {
-    pub(super) name: String,
+    pub(super) run: Run,
+    pub(super) header: Header,
+    pub(super) names: Dictionary,
     pub(super) columns: Columns,
-    pub(super) values: Values,
-    pub(super) processes: Names,
-    pub(super) keys: Names,
-    pub(super) locks: Names,
-    pub(super) replicas: Names,
-    pub(super) replica_of: FxHashMap<OpId, ReplicaId>,
-    pub(super) stamps: Stamps,
-    pub(super) hint_of: FxHashMap<OpId, i64>,
-    pub(super) returned_of: FxHashMap<OpId, Value>,
-    pub(super) until_of: FxHashMap<OpId, i64>,
-    open: Open,
-    pub(super) level_of: FxHashMap<OpId, OperationLevel>,
-    pub(super) version_of: super::versions::VersionColumn,
-    pub(super) versions_skip: bool,
-    pub(super) written: Clock,
-    pub(super) initial: Value,
-    pub(super) initial_of: FxHashMap<KeyId, Value>,
-    pub(super) guards: FxHashMap<KeyId, LockId>,
-    pub(super) spec: Option<Box<str>>,
-    pub(super) provenance: Option<Arc<Provenance>>,
-    pub(super) impossible: Impossible,
+    pub(super) details: Details,
     pub(super) events: Vec<Event>,
-    pub(super) logs: Vec<PendingLog>,
-    pub(super) lines: Lines,
-    /// Writes that leave their keys without a value.
-    pub(super) deletes: Vec<OpId>,
-    /// The store's own order of a key's versions, by the operations that made them.
-    pub(super) orders: FxHashMap<KeyId, Vec<OpId>>,
-    /// For each operation that ends a lease, the operation that was given the lease.
-    pub(super) lease_of: FxHashMap<OpId, OpId>,
-    pub(super) machines: Machines,
+    pub(super) logs: Vec<LogLine>,
+    pub(super) log_origins: Vec<LogOrigin>,
+    open: Open,
     /// Overlapping calls are still to be moved to lanes.
     pub(super) splits_clients: bool,
     marks: Marks,
@@ -102,30 +71,30 @@ impl HistoryBuilder {
 
     /// Names the history.
     pub fn set_name(&mut self, name: &str) {
-        self.name = name.into();
+        self.run.name = name.into();
     }
 
     /// The handle of an integer.
     #[inline]
     pub fn int(&mut self, int: i64) -> Value {
-        self.values.int(int)
+        self.names.values.int(int)
     }
 
     /// The handle of a text.
     #[inline]
     pub fn text(&mut self, text: &str) -> Value {
-        self.values.text(text)
+        self.names.values.text(text)
     }
 
     /// The handle of any value.
     pub fn datum(&mut self, datum: &Datum) -> Value {
-        self.values.datum(datum)
+        self.names.values.datum(datum)
     }
 
     /// The process of that name.
     #[inline]
     pub fn process(&mut self, name: Value) -> ProcessId {
-        ProcessId(self.processes.intern(name))
+        ProcessId(self.names.processes.intern(name))
     }
 
     /// The process of that number.
@@ -143,7 +112,7 @@ impl HistoryBuilder {
     /// The key of that name.
     #[inline]
     pub fn key(&mut self, name: Value) -> KeyId {
-        KeyId(self.keys.intern(name))
+        KeyId(self.names.keys.intern(name))
     }
 
     /// The key of that name.
@@ -159,27 +128,27 @@ impl HistoryBuilder {
 
     /// The lock of that name.
     pub fn lock(&mut self, name: Value) -> LockId {
-        LockId(self.locks.intern(name))
+        LockId(self.names.locks.intern(name))
     }
 
     /// Sets the initial value of every key that has none of its own.
     pub fn set_initial(&mut self, value: Value) {
-        self.initial = value;
+        self.header.initial = value;
     }
 
     /// Sets the initial value of one key.
     pub fn set_initial_of(&mut self, key: KeyId, value: Value) {
-        self.initial_of.insert(key, value);
+        self.header.initial_of.insert(key, value);
     }
 
     /// Names the lock that guards a key.
     pub fn set_guard(&mut self, key: KeyId, lock: LockId) {
-        self.guards.insert(key, lock);
+        self.header.guards.insert(key, lock);
     }
 
     /// Names the specification that the history's header asks for.
     pub fn set_spec(&mut self, spec: &str) {
-        self.spec = Some(spec.into());
+        self.run.spec = Some(spec.into());
     }
 
     /// The number of operations so far.
@@ -233,50 +202,50 @@ impl HistoryBuilder {
 impl HistoryBuilder {
     /// The handle of a list of integers. Linear in its length; lists that begin alike share their memory.
     pub fn ints(&mut self, ints: impl ExactSizeIterator<Item = i64>) -> Value {
-        self.values.ints(ints)
+        self.names.values.ints(ints)
     }
 
     /// The handle of a list of integers that was read from a key. The text has decimal numbers separated by one space. Returns
     /// `None` for any other text. If the list extends the previous read of the key, as with appends, the cost is that of the new
     /// part plus a comparison of bytes.
     pub fn ints_of(&mut self, key: KeyId, text: &[u8]) -> Option<Value> {
-        self.values.ints_of(key, text)
+        self.names.values.ints_of(key, text)
     }
 
     /// The values interned so far.
     #[must_use]
     pub fn values(&self) -> &Values {
-        &self.values
+        &self.names.values
     }
 
     /// The key of that name, if there is one yet.
     #[must_use]
     #[inline]
     pub fn find_key(&self, name: Value) -> Option<KeyId> {
-        self.keys.find(name).map(KeyId)
+        self.names.keys.find(name).map(KeyId)
     }
 
     /// The name of a key.
     #[must_use]
     #[inline]
     pub fn key_name(&self, key: KeyId) -> Value {
-        self.keys.get(key.index())
+        self.names.keys.get(key.index())
     }
 
     /// The replica of that name.
     pub fn replica(&mut self, name: Value) -> ReplicaId {
-        ReplicaId(self.replicas.intern(name))
+        ReplicaId(self.names.replicas.intern(name))
     }
 
     /// The specification that the header asked for, so far.
     #[must_use]
     pub fn spec(&self) -> Option<&str> {
-        self.spec.as_deref()
+        self.run.spec.as_deref()
     }
 
     /// Records in which order the store installed the versions of a key: by the operations that made them.
     pub fn set_version_order(&mut self, key: KeyId, order: Vec<OpId>) {
-        self.orders.insert(key, order);
+        self.header.orders.insert(key, order);
     }
 
     /// Whether some operation so far has this function.
@@ -290,52 +259,47 @@ impl HistoryBuilder {
     /// # Errors
     /// If the history is too long.
     pub fn push_read_beside(&mut self, op: OpId, value: Value) -> Result<OpId, HistoryError> {
-        let client = self.processes.get(self.columns.process[op.index()].index());
-        let process = self.process_text(&format!("{}+result", self.values.plain(client)));
+        let client = self.names.processes.get(self.columns.process[op.index()].index());
+        let process = self.process_text(&format!("{}+result", self.names.values.plain(client)));
         let micros = [Micro { function: super::Function::Read, value, ..self.micro(op, 0) }];
 
         self.push(&Operation {
             start: self.columns.start.get(op.index()).copied(),
             end: self.columns.end.get(op.index()).copied(),
-            line: self.lines.get(op),
+            line: self.details.lines.get(op),
             ..Operation::new(process, super::Function::Read, &micros)
         })
     }
 
-    /// Lets this history share the files, the clock error and the lanes of the one whose operations it gets.
-    pub(crate) fn share_machines(&mut self, of: &super::History) {
-        self.machines = of.machines.clone();
-    }
-
     /// Records at which replica an operation ran.
     pub fn set_replica(&mut self, op: OpId, replica: ReplicaId) {
-        self.replica_of.insert(op, replica);
+        self.details.replica_of.insert(op, replica);
     }
 
     /// Records how the times were written, so that reports show them the same way.
     pub fn set_clock(&mut self, clock: Clock) {
-        self.written = clock;
+        self.run.written = clock;
     }
 
     /// Records a hint of an operation's place in the order: a revision, an offset.
     pub fn set_hint(&mut self, op: OpId, hint: i64) {
-        self.hint_of.insert(op, hint);
+        self.details.hint_of.insert(op, hint);
     }
 
     /// Records the system's position for an operation among the operations on its object. A write made this version, and a read
     /// saw everything up to it. Unlike a hint, a version is evidence.
     pub fn set_version(&mut self, op: OpId, version: i64) {
-        self.version_of.set(op, version);
+        self.details.version_of.set(op, version);
     }
 
     /// Allows gaps between versions, because the system counts more than these operations.
     pub fn let_versions_skip(&mut self) {
-        self.versions_skip = true;
+        self.run.versions_skip = true;
     }
 
     /// Forgets all versions and returns how many there were. For inputs in which the field of that name meant something else.
     pub fn forget_versions(&mut self) -> usize {
-        std::mem::take(&mut self.version_of).iter().count()
+        std::mem::take(&mut self.details.version_of).iter().count()
     }
 
     /// Moves all events so far to instant 0, because a list follows whose positions are its times.
@@ -345,15 +309,15 @@ impl HistoryBuilder {
 
     /// Records a line of a replica's log; its position is where it is pushed, and the writes must have been pushed.
     pub fn push_log(&mut self, replica: ReplicaId, writes: Vec<OpId>, line: u64) {
-        let log = LogLine { replica, position: self.position(), writes };
-        self.logs.push(PendingLog { log, line, ahead: false });
+        self.logs.push(LogLine { replica, position: self.position(), writes });
+        self.log_origins.push(LogOrigin { line, ahead: false });
     }
 
     /// Records a line of a replica's log that may name writes that are not pushed yet. In a figure with a line for each replica,
     /// a write on a lower line may have reached the replica of an upper line.
     pub fn push_log_ahead(&mut self, replica: ReplicaId, writes: Vec<OpId>, line: u64) {
-        let log = LogLine { replica, position: self.position(), writes };
-        self.logs.push(PendingLog { log, line, ahead: true });
+        self.logs.push(LogLine { replica, position: self.position(), writes });
+        self.log_origins.push(LogOrigin { line, ahead: true });
     }
 
     fn position(&self) -> u32 {
@@ -387,7 +351,7 @@ impl HistoryBuilder {
                     op,
                     line,
                     other: OpId(0),
-                    other_line: self.lines.get(OpId(0)),
+                    other_line: self.details.lines.get(OpId(0)),
                     found,
                     contrary,
                 })
@@ -418,6 +382,6 @@ impl HistoryBuilder {
             columns.micro_object.push(micro.object);
             columns.micro_value.push(micro.value);
         }
-        self.lines.push(op, operation.line);
+        self.details.lines.push(op, operation.line);
     }
 }

@@ -329,20 +329,21 @@ impl History {
 
     /// Whether it is known that each operation ends before the next one of its process begins, and that no lease or crash ends one.
     pub fn is_apart(&self) -> bool {
-        self.apart && self.lease_of.is_empty() && self.latest.is_empty()
+        self.apart && self.details.lease_of.is_empty() && self.details.latest.is_empty()
     }
 
     /// The columns, if they describe the history completely.
     pub fn singles(&self) -> Option<Singles<'_>> {
         let columns = &self.columns;
-        let besides = [self.returned_of.len(), self.until_of.len(), self.level_of.len()];
+        let besides =
+            [self.details.returned_of.len(), self.details.until_of.len(), self.details.level_of.len()];
         let is_plain = columns.first.is_empty()
             && self.is_apart()
             && besides == [0; 3]
-            && self.version_of.is_empty()
-            && self.deletes.is_empty()
+            && self.details.version_of.is_empty()
+            && self.details.deletes.is_empty()
             && !self.is_picture()
-            && self.custom.is_none();
+            && self.run.custom.is_none();
         is_plain.then_some(Singles {
             function: &columns.function,
             flags: &columns.flags,

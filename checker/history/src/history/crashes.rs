@@ -83,8 +83,8 @@ impl History {
                 *end = NEVER;
             }
             match latest {
-                Some(latest) => drop(history.latest.insert(op, latest)),
-                None => drop(history.latest.remove(&op)),
+                Some(latest) => drop(history.details.latest.insert(op, latest)),
+                None => drop(history.details.latest.remove(&op)),
             }
         }
         history
@@ -102,9 +102,9 @@ impl History {
                 }
                 Some(false) => {
                     history.set_outcome(op, Outcome::Fail);
-                    history.latest.remove(&op);
+                    history.details.latest.remove(&op);
                 }
-                None => drop(history.latest.remove(&op)),
+                None => drop(history.details.latest.remove(&op)),
             }
         }
         history
@@ -119,19 +119,19 @@ impl History {
     /// Whether some operations were ended by a crash, and have a latest instant.
     #[inline]
     pub fn has_latest(&self) -> bool {
-        !self.latest.is_empty()
+        !self.details.latest.is_empty()
     }
 
     /// The last instant at which an operation that a crash ended can have taken effect; `None` for any other one.
     #[inline]
     pub fn latest(&self, op: OpId) -> Option<i64> {
-        if self.latest.is_empty() { None } else { self.latest.get(&op).copied() }
+        if self.details.latest.is_empty() { None } else { self.details.latest.get(&op).copied() }
     }
 
     /// Whether an operation either took effect by some instant, or not at all.
     #[inline]
     pub fn is_doubtful(&self, op: OpId) -> bool {
-        self.has_latest() && self.outcome(op) == Outcome::Info && self.latest.contains_key(&op)
+        self.has_latest() && self.outcome(op) == Outcome::Info && self.details.latest.contains_key(&op)
     }
 
     /// The last instant at which an operation can have taken effect: its end, or the limit that a crash set.

@@ -177,13 +177,13 @@ impl History {
     #[must_use]
     pub fn with_type(mut self, of: Arc<dyn CustomType>) -> Self {
         let mut data = FxHashMap::default();
-        let processes = (0..self.processes.len()).map(|process| self.processes.get(process));
+        let processes = (0..self.names.processes.len()).map(|process| self.names.processes.get(process));
         for value in self.columns.micro_value.iter().copied().chain(processes) {
             if value.is_known() {
-                data.entry(value).or_insert_with(|| self.values.get(value).unwrap_or(Datum::Null));
+                data.entry(value).or_insert_with(|| self.names.values.get(value).unwrap_or(Datum::Null));
             }
         }
-        self.custom = Some(Defined { of, data: Arc::new(data), known_as: KnownAs::default() });
+        self.run.custom = Some(Defined { of, data: Arc::new(data), known_as: KnownAs::default() });
         self.take_apart();
         self
     }
@@ -191,19 +191,19 @@ impl History {
     /// The data type that the history's user defined.
     #[must_use]
     pub fn custom_type(&self) -> Option<&Arc<dyn CustomType>> {
-        self.custom.as_ref().map(|defined| &defined.of)
+        self.run.custom.as_ref().map(|defined| &defined.of)
     }
 
     /// The user's data type, with the values that the history's operations name.
     pub(crate) fn defined(&self) -> Option<&Defined> {
-        self.custom.as_ref()
+        self.run.custom.as_ref()
     }
 
     /// What an operation calls; `None` if it is one of a built-in data type.
     #[must_use]
     pub fn custom_call(&self, op: OpId) -> Option<CustomCall> {
         let [function, key, argument, _] = self.call_values(op)?;
-        let datum = |value: Value| self.values.get(value).unwrap_or(Datum::Null);
+        let datum = |value: Value| self.names.values.get(value).unwrap_or(Datum::Null);
         let process = self.caller(op);
         Some(CustomCall {
             process: datum(process),
@@ -233,7 +233,7 @@ impl History {
 
     /// The caller, if the data type needs it. Otherwise null.
     pub(crate) fn caller(&self, op: OpId) -> Value {
-        match &self.custom {
+        match &self.run.custom {
             Some(defined) if defined.of.asks_process() => self.party(op),
             _ => Value::NULL,
         }
@@ -241,7 +241,7 @@ impl History {
 
     /// Whether the data type says that an operation never changes anything.
     pub fn is_custom_read(&self, op: OpId) -> bool {
-        match &self.custom {
+        match &self.run.custom {
             Some(defined) => self.custom_call(op).is_some_and(|call| defined.of.observes(&call)),
             // The calls of built-in types are marked when they are read.
             None => self.function(op) == Function::Call && self.shared(op),
@@ -256,7 +256,7 @@ impl History {
     /// The line of an operation, and the operation, where a definition failed.
     #[must_use]
     pub fn custom_fault(&self) -> Option<String> {
-        let CustomFault { text, call } = self.custom.as_ref()?.of.fault()?;
+        let CustomFault { text, call } = self.run.custom.as_ref()?.of.fault()?;
         let met = call.as_ref().and_then(|call| {
             self.ops().find(|&op| {
                 self.custom_call(op).as_ref() == Some(&call.0) && self.custom_result(op) == call.1
@@ -272,12 +272,14 @@ impl History {
     #[must_use]
     pub fn custom_result(&self, op: OpId) -> Option<Datum> {
         let [.., result] = self.call_values(op)?;
-        (self.outcome(op) == Outcome::Ok && result.is_known()).then(|| self.values.get(result)).flatten()
+        (self.outcome(op) == Outcome::Ok && result.is_known())
+            .then(|| self.names.values.get(result))
+            .flatten()
     }
 
     /// Makes each part of the object a key of its own, if every call works on one part.
     fn take_apart(&mut self) {
-        let Some(Defined { of, .. }) = self.custom.clone() else { return };
+        let Some(Defined { of, .. }) = self.run.custom.clone() else { return };
         let mut parts: FxHashMap<[Value; 3], Value> = FxHashMap::default();
         let mut part_of = Vec::with_capacity(self.len());
         for op in self.ops() {
@@ -287,20 +289,20 @@ impl History {
                 None => {
                     let call = self.custom_call(op).expect("it is a call");
                     let Some(part) = of.partition(&call) else { return };
-                    let part = self.values.datum(&part);
+                    let part = self.names.values.datum(&part);
                     parts.insert([name, key, argument], part);
                     part
                 }
             };
             part_of.push(part);
         }
-        let old = std::mem::take(&mut self.keys);
-        let given = std::mem::take(&mut self.initial_of).into_iter();
-        self.initial_of =
-            given.map(|(key, value)| (KeyId(self.keys.intern(old.get(key.index()))), value)).collect();
+        let old = std::mem::take(&mut self.names.keys);
+        let given = std::mem::take(&mut self.header.initial_of).into_iter();
+        self.header.initial_of =
+            given.map(|(key, value)| (KeyId(self.names.keys.intern(old.get(key.index()))), value)).collect();
         let held = &mut **self;
         for (op, part) in part_of.into_iter().enumerate() {
-            let key = held.keys.intern(part);
+            let key = held.names.keys.intern(part);
             let first = held.columns.first[op] as usize;
             held.columns.micro_object[first..first + PARTS].fill(key);
         }

@@ -45,10 +45,9 @@ pub struct LogLine {
     pub writes: Vec<OpId>,
 }
 
-/// A line of a replica's log that is checked when the history is complete.
+/// What is needed to check a line of a replica's log when the history is complete.
 #[derive(Clone, Debug)]
-pub(super) struct PendingLog {
-    pub(super) log: LogLine,
+pub(super) struct LogOrigin {
     /// The 1-based line of the input.
     pub(super) line: u64,
     /// It may name writes after its position.

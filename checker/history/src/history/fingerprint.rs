@@ -1,6 +1,6 @@
 //! A number that identifies a history, also in another run or on another machine.
 
-use super::{History, LockId, NEVER, Value};
+use super::{History, KeyId, LockId, NEVER, Value};
 use std::fmt::{self, Write};
 use std::hash::Hash;
 
@@ -76,15 +76,15 @@ impl History {
         // The numbers of value rows depend on the order of reading, so only their contents count.
         let row = |row| {
             let mut mixer = Mixer::new();
-            mixer.add_bytes(self.values.row(row));
+            mixer.add_bytes(self.names.values.row(row));
             mixer.half()
         };
-        let rows: Vec<u64> = (0..self.values.len()).map(row).collect();
+        let rows: Vec<u64> = (0..self.names.values.len()).map(row).collect();
         let word = |value: Value| value.interned().map_or_else(|| value.bits(), |row| rows[row]);
         let mut mixer = Mixer::new();
-        mixer.add_bytes(self.name.as_bytes());
-        mixer.add_bytes(self.spec.as_deref().unwrap_or_default().as_bytes());
-        mixer.add(word(self.initial));
+        mixer.add_bytes(self.run.name.as_bytes());
+        mixer.add_bytes(self.run.spec.as_deref().unwrap_or_default().as_bytes());
+        mixer.add(word(self.header.initial));
         for op in self.ops() {
             let flags = u64::from(self.columns.flags[op.index()]) << 8 | self.function(op) as u64;
             mixer.add(flags);
@@ -112,11 +112,15 @@ impl History {
 
     /// Adds the data that few histories have, or that takes few words.
     fn add_what_is_rare(&self, mixer: &mut Mixer, word: &dyn Fn(Value) -> u64) {
-        for op in self.ops().filter(|_| !self.hint_of.is_empty() || !self.version_of.is_empty()) {
+        for op in
+            self.ops().filter(|_| !self.details.hint_of.is_empty() || !self.details.version_of.is_empty())
+        {
             mixer.add(self.hint(op).map_or(u64::MAX, i64::cast_unsigned));
             mixer.add(self.version(op).map_or(u64::MAX, i64::cast_unsigned));
         }
-        for op in self.ops().filter(|_| !self.returned_of.is_empty() || !self.until_of.is_empty()) {
+        for op in
+            self.ops().filter(|_| !self.details.returned_of.is_empty() || !self.details.until_of.is_empty())
+        {
             mixer.add(word(self.returned(op)));
             mixer.add(self.until(op).map_or(u64::MAX, i64::cast_unsigned));
         }
@@ -124,13 +128,13 @@ impl History {
             mixer.add(self.level(op) as u64);
         }
         // These have no order, so they are summed: a sum does not depend on order.
-        let initial = self.initial_of.iter().map(|(&key, &value)| {
+        let initial = self.header.initial_of.iter().map(|(&key, &value)| {
             let mut mixer = Mixer::new();
             mixer.add(word(self.key_name(key)));
             mixer.add(word(value));
             mixer.half()
         });
-        let guards = self.guards.iter().map(|(&key, &lock)| {
+        let guards = self.header.guards.iter().map(|(&key, &lock)| {
             let mut mixer = Mixer::new();
             mixer.add(word(self.key_name(key)));
             mixer.add(word(self.lock_name(lock)));
@@ -138,16 +142,26 @@ impl History {
         });
         mixer.add(initial.fold(0, u64::wrapping_add));
         mixer.add(guards.fold(0, u64::wrapping_add));
-        for stamp in &self.stamps.0 {
+        for key in (0..self.key_count()).map(KeyId::from_index) {
+            self.version_order(key).iter().for_each(|order| (word(self.key_name(key)), order).hash(mixer));
+        }
+        if self.has_any_version() && !self.versions_skip() {
+            mixer.add_bytes(b"consecutive");
+        }
+        if let Some(stream) = &self.run.stream {
+            write!(mixer, "{stream:?}").expect("it takes every text");
+        }
+        for stamp in &self.details.stamps.0 {
             (stamp.clock.map(word), stamp.start, stamp.commit).hash(mixer);
         }
-        self.impossible.iter().for_each(|(op, reason)| (op.0, reason).hash(mixer));
-        self.protocol.iter().for_each(|log| log.hash(mixer));
-        for time in &self.clock {
+        self.details.impossible.iter().for_each(|(op, reason)| (op.0, reason).hash(mixer));
+        self.run.protocol.iter().for_each(|log| log.hash(mixer));
+        for time in self.run.clock.iter().flat_map(|clock| clock.iter()) {
             mixer.add(time.cast_unsigned());
         }
         let (events, logs) = (&self.events, &self.logs);
-        write!(mixer, "{events:?}{logs:?}{:?}{:?}", self.store, self.log).expect("it takes every text");
+        write!(mixer, "{events:?}{logs:?}{:?}{:?}", self.run.store, self.run.log)
+            .expect("it takes every text");
     }
 }
 

@@ -13,15 +13,15 @@ impl History {
         }
         let locks = (0..self.lock_count()).map(LockId::from_index);
         let locks: BTreeMap<String, LockId> =
-            locks.map(|lock| (self.values.plain(self.lock_name(lock)).into(), lock)).collect();
+            locks.map(|lock| (self.names.values.plain(self.lock_name(lock)).into(), lock)).collect();
 
         for key in (0..self.key_count()).map(KeyId::from_index) {
-            let Some(name) = guards.get(&*self.values.plain(self.key_name(key))) else { continue };
+            let Some(name) = guards.get(&*self.names.values.plain(self.key_name(key))) else { continue };
             let lock = locks.get(name).copied().unwrap_or_else(|| {
-                let name = self.values.datum(&Datum::text(name));
-                LockId(self.locks.intern(name))
+                let name = self.names.values.datum(&Datum::text(name));
+                LockId(self.names.locks.intern(name))
             });
-            self.guards.insert(key, lock);
+            self.header.guards.insert(key, lock);
         }
         self
     }
@@ -29,7 +29,7 @@ impl History {
     /// The lock that the header names as the guard of a key.
     #[must_use]
     pub fn guard(&self, key: KeyId) -> Option<LockId> {
-        self.guards.get(&key).copied()
+        self.header.guards.get(&key).copied()
     }
 
     /// The lock that guards a key: the one that the header names, else the one named `L` and the key's name, which is

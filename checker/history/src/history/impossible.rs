@@ -12,12 +12,12 @@ pub(super) type Impossible = Vec<(OpId, Box<str>)>;
 impl History {
     /// Why the response to an operation was impossible, if it was.
     pub fn impossible(&self, op: OpId) -> Option<&str> {
-        let at = self.impossible.binary_search_by_key(&op, |entry| entry.0).ok()?;
-        Some(&self.impossible[at].1)
+        let at = self.details.impossible.binary_search_by_key(&op, |entry| entry.0).ok()?;
+        Some(&self.details.impossible[at].1)
     }
 
     /// The first operation whose response was impossible.
     pub fn first_impossible(&self) -> Option<OpId> {
-        self.impossible.first().map(|entry| entry.0)
+        self.details.impossible.first().map(|entry| entry.0)
     }
 }

@@ -9,7 +9,6 @@ use super::{Datum, Function, History, LockId, OpId, Outcome, ProcessId, ProgramO
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use tribunal_base::sort::Sort;
 
 /// A client with more lanes gets no vector clocks, because each has an entry for every lane.
@@ -28,7 +27,7 @@ fn client_name(lane: &str) -> &str {
 }
 
 /// For the processes with these names, the first lane of each one's client.
-fn clients<'a>(names: impl Iterator<Item = Cow<'a, str>>) -> Arc<[ProcessId]> {
+fn clients<'a>(names: impl Iterator<Item = Cow<'a, str>>) -> Vec<ProcessId> {
     let names: Vec<Cow<'a, str>> = names.collect();
     let mut first: FxHashMap<&str, usize> = names.iter().map(|name| &**name).zip(0..).collect();
     let client = |at: usize| match client_name(&names[at]) {
@@ -62,14 +61,15 @@ fn holds(calls: impl Iterator<Item = (OpId, Function, i64, i64)>) -> Option<Vec<
 impl History {
     /// Whether a client may have several calls in flight.
     pub fn allows_overlap(&self) -> bool {
-        self.machines.has_lanes
+        self.run.has_lanes
     }
 
     /// Groups the processes into clients.
     pub(super) fn with_clients(mut self) -> Self {
         if self.allows_overlap() {
-            let names = (0..self.process_count()).map(|at| self.values.plain(self.processes.get(at)));
-            self.machines.clients = clients(names);
+            let names =
+                (0..self.process_count()).map(|at| self.names.values.plain(self.names.processes.get(at)));
+            self.clients = clients(names);
         }
         self
     }
@@ -78,7 +78,7 @@ impl History {
     #[inline]
     pub fn client(&self, op: OpId) -> ProcessId {
         let lane = self.process(op);
-        self.machines.clients.get(lane.index()).copied().unwrap_or(lane)
+        self.clients.get(lane.index()).copied().unwrap_or(lane)
     }
 
     /// The name that a data type sees as the caller of a call by name: the client's. Only at a barrier is each call a party of its own.
@@ -106,7 +106,7 @@ impl History {
     /// The lanes of each client that has several.
     pub fn lanes(&self) -> Vec<Vec<ProcessId>> {
         let mut clients: BTreeMap<ProcessId, Vec<ProcessId>> = BTreeMap::new();
-        for (lane, &client) in self.machines.clients.iter().enumerate() {
+        for (lane, &client) in self.clients.iter().enumerate() {
             clients.entry(client).or_default().push(ProcessId::from_index(lane));
         }
         clients.into_values().filter(|lanes| lanes.len() > 1).collect()
@@ -193,10 +193,10 @@ impl History {
                     let before =
                         &returned[..returned.partition_point(|other| self.end(other.1) < self.start(op))];
                     let count = if lane == self.process(op) { count } else { before.last()?.0 };
-                    Some((self.values.plain(self.process_name(lane)).into(), Datum::Int(count)))
+                    Some((self.names.values.plain(self.process_name(lane)).into(), Datum::Int(count)))
                 };
                 let clock = Datum::map(lanes.iter().zip(&returned).filter_map(entry).collect());
-                history.stamps.of_mut(op).clock = Some(history.values.datum(&clock));
+                history.details.stamps.of_mut(op).clock = Some(history.names.values.datum(&clock));
             }
         }
         Some(copy)

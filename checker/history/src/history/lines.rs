@@ -20,6 +20,10 @@ impl Lines {
         }
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.runs.iter().all(|run| run.1 == 0)
+    }
+
     /// Reserves room for this many more runs.
     pub(super) fn try_reserve(&mut self, runs: usize) -> Result<(), TryReserveError> {
         self.runs.try_reserve(runs)

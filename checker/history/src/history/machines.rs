@@ -1,32 +1,18 @@
 //! Recordings of several machines: the files that a history was joined from, and how far their clocks may differ.
 
-use super::{History, NEVER, OpId, ProcessId};
+use super::{History, NEVER, OpId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 pub use tribunal_base::files::Files;
 
-/// What a history knows about the machines and clients that recorded it.
-#[derive(Clone, Default, Debug)]
-pub(super) struct Machines {
-    files: Option<Arc<Files>>,
-    clock_error: i64,
-    /// The nanoseconds in one unit of the written times, if the recording says so.
-    pub(super) time_unit: Option<i64>,
-    /// The resolution of the written times, if the reader has widened calls by it.
-    pub(super) widened_by: Option<i64>,
-    pub(super) made_up_times: Option<MadeUpTimes>,
-    /// The clock error was given as a duration, and the unit of the times had to be assumed.
+/// How far the clocks of two processes may differ.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub(super) struct ClockError {
+    ticks: i64,
+    /// It was given as a duration, and the unit of the times had to be assumed.
     is_unit_assumed: bool,
     /// Each end is later by the clock error, so the operations of one process may overlap, and are still ordered.
     pub(super) is_widened: bool,
-    /// A client may have several calls in flight. They are in [lanes](super::lanes).
-    pub(super) has_lanes: bool,
-    /// For each process, the first lane of its client. Empty unless it `has_lanes`.
-    pub(super) clients: Arc<[ProcessId]>,
-    /// No record names its client, so each operation has a process of its own.
-    lacks_clients: bool,
-    /// For the line of a request that was sent again: the lines of its later attempts.
-    retries: Option<Arc<BTreeMap<u64, Vec<u64>>>>,
 }
 
 /// Which times of a history are not those of its recording.
@@ -47,16 +33,16 @@ impl History {
     /// Says which files its lines are in.
     #[must_use]
     pub fn with_files(mut self, files: Arc<Files>) -> Self {
-        if let Some(log) = &mut self.protocol {
+        if let Some(log) = &mut self.run.protocol {
             Arc::make_mut(log).set_files(Arc::clone(&files));
         }
-        self.machines.files = Some(files);
+        self.run.files = Some(files);
         self
     }
 
     /// The files that it was joined from.
     pub fn files(&self) -> Option<&Files> {
-        self.machines.files.as_deref()
+        self.run.files.as_deref()
     }
 
     /// The file of an operation, if the history was joined, and its line in its file.
@@ -86,85 +72,78 @@ impl History {
     /// Says on which lines the requests of other lines were sent again.
     #[must_use]
     pub fn with_retries(mut self, retries: BTreeMap<u64, Vec<u64>>) -> Self {
-        self.machines.retries = Some(Arc::new(retries));
+        self.run.retries = Some(Arc::new(retries));
         self
     }
 
     /// The [places](Self::place) of an operation's later attempts.
     pub fn retries(&self, op: OpId) -> Vec<String> {
-        let lines = self.machines.retries.as_ref().and_then(|retries| retries.get(&self.line(op)));
+        let lines = self.run.retries.as_ref().and_then(|retries| retries.get(&self.line(op)));
         lines.into_iter().flatten().filter_map(|&line| self.place_of_line(line)).collect()
     }
 
     /// Says that its processes were made up, one for each operation.
     #[must_use]
     pub fn without_clients(mut self) -> Self {
-        self.machines.lacks_clients = true;
+        self.run.lacks_clients = true;
         self
     }
 
     /// Whether the recording names no clients.
     pub fn lacks_clients(&self) -> bool {
-        self.machines.lacks_clients
-    }
-
-    /// Takes over the files, the clock error and the lanes of the history that it was made from.
-    #[must_use]
-    pub fn with_machines_of(mut self, other: &Self) -> Self {
-        self.machines = other.machines.clone();
-        self.with_clients()
+        self.run.lacks_clients
     }
 
     /// Whether its instants are only places in a list of events that has no times.
     pub fn counts_events(&self) -> bool {
-        self.counts_events
+        self.run.counts_events
     }
 
     /// Which of its times were not recorded, apart from those that are widened.
     pub fn made_up_times(&self) -> Option<MadeUpTimes> {
-        if self.counts_events { Some(MadeUpTimes::Positions) } else { self.machines.made_up_times }
+        if self.run.counts_events { Some(MadeUpTimes::Positions) } else { self.run.made_up_times }
     }
 
     /// Says how many nanoseconds one unit of the written times has.
     #[must_use]
     pub fn with_time_unit(mut self, nanoseconds: Option<i64>) -> Self {
-        self.machines.time_unit = nanoseconds.or(self.machines.time_unit);
+        self.run.time_unit = nanoseconds.or(self.run.time_unit);
         self
     }
 
     /// The nanoseconds in one unit of the written times, if the recording says so.
     pub fn time_unit(&self) -> Option<i64> {
-        self.machines.time_unit
+        self.run.time_unit
     }
 
     /// Says that the clock error rests on an assumed unit of the times.
     #[must_use]
     pub fn with_assumed_unit(mut self) -> Self {
-        self.machines.is_unit_assumed = true;
+        self.run.clock_error.is_unit_assumed = true;
         self
     }
 
     /// The resolution of the written times in ticks, if the reader has widened calls by it.
     pub fn widened_by(&self) -> Option<i64> {
-        self.machines.widened_by
+        self.run.widened_by
     }
 
     /// Whether the clock error rests on an assumed unit of the times.
     pub fn is_unit_assumed(&self) -> bool {
-        self.machines.is_unit_assumed
+        self.run.clock_error.is_unit_assumed
     }
 
     /// Says how far the clocks of two processes may differ. That takes effect in the [widened](Self::widened) history.
     #[must_use]
     pub fn with_clock_error(self, error: i64) -> Self {
         let mut history = self.narrowed().by_clock();
-        history.machines.clock_error = error.max(0);
+        history.run.clock_error.ticks = error.max(0);
         history
     }
 
     /// How far the clocks of two processes may differ.
     pub fn clock_error(&self) -> i64 {
-        self.machines.clock_error
+        self.run.clock_error.ticks
     }
 
     /// The history in which each operation ends later by the clock error. So it precedes an operation of another process only if it
@@ -185,7 +164,7 @@ impl History {
 
     /// Whether its ends include the clock error.
     pub fn is_widened(&self) -> bool {
-        self.machines.is_widened
+        self.run.clock_error.is_widened
     }
 
     fn with_widening(mut self, is_widened: bool) -> Self {
@@ -201,7 +180,7 @@ impl History {
             }
         }
 
-        history.machines.is_widened = is_widened;
+        history.run.clock_error.is_widened = is_widened;
         history.apart = false;
         self
     }

@@ -30,11 +30,6 @@ const SPARSE: usize = 4;
 
 impl Names {
     #[inline]
-    pub(super) fn is_empty(&self) -> bool {
-        self.names.is_empty()
-    }
-
-    #[inline]
     pub(super) fn intern(&mut self, name: Value) -> u32 {
         self.find(name).unwrap_or_else(|| self.add(name))
     }

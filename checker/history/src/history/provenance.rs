@@ -69,17 +69,17 @@ type Arguments = Vec<(Box<str>, String)>;
 impl History {
     /// The field `run` of the header, as it was written.
     pub fn run_header(&self) -> Option<&Datum> {
-        self.provenance.as_ref().map(|provenance| &provenance.run)
+        self.run.provenance.as_ref().map(|provenance| &provenance.run)
     }
 
     /// Whether `tribunal run` recorded it. Other recorders may use the field `run` too, such as for a number.
     pub fn is_of_run(&self) -> bool {
-        self.provenance.as_deref().is_some_and(Provenance::is_of_run)
+        self.run.provenance.as_deref().is_some_and(Provenance::is_of_run)
     }
 
     /// Labels and values: `store`, `version`, `isolation level`, `workload`, `seed`, `faults` and `command`, as far as they are known.
     pub fn provenance(&self) -> &[(String, String)] {
-        self.provenance.as_ref().filter(|_| self.is_of_run()).map_or(&[], |provenance| &provenance.facts)
+        self.run.provenance.as_ref().filter(|_| self.is_of_run()).map_or(&[], |provenance| &provenance.facts)
     }
 
     /// The node that served an operation of a run. Its line names it as its replica, unless the run had only one.
@@ -87,7 +87,7 @@ impl History {
         let nodes = items(field(self.run_header()?, "nodes")?);
         let node = match (self.replica(op), nodes) {
             (Some(replica), _) => {
-                let name = self.values.get(self.replica_name(replica))?;
+                let name = self.names.values.get(self.replica_name(replica))?;
                 nodes.iter().find(|&node| *node == name)?
             }
             (None, [only]) => only,
@@ -117,7 +117,7 @@ impl History {
                     Function::Write => "w",
                     other => other.name(),
                 };
-                let arguments = arguments(self.object_name(step), self.values.get(step.value));
+                let arguments = arguments(self.object_name(step), self.names.values.get(step.value));
                 commands.extend(templates_of(name).map(|template| fill(template, &arguments)));
             }
         }
@@ -127,7 +127,8 @@ impl History {
     /// The name of an operation's templates, and the values of their placeholders.
     fn invocation(&self, op: OpId) -> (String, Arguments) {
         let function = self.function(op);
-        let datum = |index: usize| self.micros(op).nth(index).and_then(|micro| self.values.get(micro.value));
+        let datum =
+            |index: usize| self.micros(op).nth(index).and_then(|micro| self.names.values.get(micro.value));
         let object = self.micros(op).next().and_then(|micro| self.object_name(micro));
 
         let (name, key, value, expected) = match (function, datum(2)) {
@@ -143,15 +144,17 @@ impl History {
         };
 
         let mut arguments = arguments(key, value);
-        arguments
-            .push(("process".into(), self.values.plain(self.process_name(self.process(op))).into_owned()));
+        arguments.push((
+            "process".into(),
+            self.names.values.plain(self.process_name(self.process(op))).into_owned(),
+        ));
         arguments.extend(expected.map(|(name, expected)| (name.into(), plain(&expected))));
         (name.map_or_else(|| function.name().to_owned(), |name| plain(&name)), arguments)
     }
 
     fn object_name(&self, micro: MicroOp) -> Option<Datum> {
         let name = micro.key().map(|key| self.key_name(key));
-        self.values.get(name.or_else(|| micro.lock().map(|lock| self.lock_name(lock)))?)
+        self.names.values.get(name.or_else(|| micro.lock().map(|lock| self.lock_name(lock)))?)
     }
 }
 

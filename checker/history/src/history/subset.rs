@@ -1,12 +1,35 @@
 //! A part of a history as a history of its own.
 
-use super::provenance::Provenance;
-use super::{
-    Crash, Event, EventKind, Function, History, HistoryBuilder, KeyId, LockId, MadeUpTimes, Micro, NEVER,
-    OpId, Operation, Outcome, ProcessId, ProgramOrder, Value,
-};
-use crate::sort;
+use super::{Function, History, HistoryBuilder, HistoryField, KeyId, Micro, OpId, Operation, Outcome, Value};
 use tribunal_base::sort::Sort;
+
+const FITS: &str = "a part of a history is one";
+
+/// What a subset keeps.
+fn is_in_subset(field: HistoryField) -> bool {
+    use HistoryField::*;
+    match field {
+        Name | Spec | CustomType | RunSettings | Sources | Retries | EventTimes | CountsEvents
+        | TimeNotation | TimeUnit | Resolution | MadeUp | Skew | Lanes | NoClients | SparseVersions
+        | SupposedVersions | Initial | InitialOf | Guards | VersionOrders | LineNumbers | Replicas
+        | Hints | Results | Deadlines | LeaseEnds | Levels | Versions | Impossibilities | Deletes
+        | CutOff | Crashes | ReplicaLogs | SessionOrder => true,
+        // These refer to operations by the ids of the whole.
+        Doubts | Original | Store | Offsets | Stream | Protocol | Drains => false,
+        // These qualify the verdict on the whole. An excerpt would also excuse the reads whose writes are left out.
+        Excerpt | Annotations => false,
+        // The engine asks about parts after it has encoded the clocks, and has turned the versions into times.
+        LogicalTimes | SettledVersions => false,
+    }
+}
+
+/// What the history of one key keeps.
+fn is_on_key(field: HistoryField) -> bool {
+    use HistoryField::*;
+    // It is a subset, but of a register with its own initial value.
+    is_in_subset(field)
+        && !matches!(field, Spec | CustomType | Initial | InitialOf | Guards | VersionOrders | ReplicaLogs)
+}
 
 #[doc(hidden)]
 impl History {
@@ -21,8 +44,8 @@ impl History {
     /// The history of some of the operations, in the order of their ids: operation `i` of it is the `i`-th smallest of
     /// `operations`. Those in `pending` lose their results: they become `info`.
     ///
-    /// Program order is that of this history. The header, replicas and log lines are kept as far as they concern the operations.
-    /// Names, values, hints and crashes are kept. Remarks and unknown fields are not.
+    /// Program order is that of this history. The header, replicas, log lines and crashes are kept as far as they concern the
+    /// operations. Annotations and logical times are not.
     ///
     /// # Panics
     /// If an operation is not one of this history's.
@@ -42,74 +65,65 @@ impl History {
         pending: &[OpId],
         writes: &[(KeyId, Value)],
     ) -> Self {
+        self.part(operations, pending, writes, is_in_subset)
+    }
+
+    /// A [subset](Self::subset) that keeps the logical times of its operations.
+    #[must_use]
+    pub fn stamped_subset(&self, operations: &[OpId], pending: &[OpId]) -> Self {
+        self.part(operations, pending, &[], |field| {
+            field == HistoryField::LogicalTimes || is_in_subset(field)
+        })
+    }
+
+    fn part(
+        &self,
+        operations: &[OpId],
+        pending: &[OpId],
+        writes: &[(KeyId, Value)],
+        keeps: impl Fn(HistoryField) -> bool,
+    ) -> Self {
         let mut ids = operations.to_vec();
         ids.sort_by_rank();
         ids.dedup();
-        let mut part = Part { whole: self, ids: &ids, builder: HistoryBuilder::new(), micros: Vec::new() };
+        let mut part = self.derive(keeps);
+        // The versions of the operations that are left out are missing.
+        part.builder.let_versions_skip();
         // A cas has two micro-operations.
         part.builder.reserve(2 * ids.len());
-        part.header();
-        for (place, &op) in ids.iter().enumerate() {
-            part.logs(place.checked_sub(1).map(|before| ids[before]), Some(op));
-            part.operation(op, pending.contains(&op));
-        }
-        for (&key, order) in &self.orders {
-            let order =
-                order.iter().filter_map(|op| ids.binary_search(op).ok().map(OpId::from_index)).collect();
-            let key = part.key(key);
-            part.builder.set_version_order(key, order);
-        }
-        for (&end, owner) in &self.lease_of {
-            if let (Ok(end), Ok(owner)) = (ids.binary_search(&end), ids.binary_search(owner)) {
-                part.builder.lease_of.insert(OpId::from_index(end), OpId::from_index(owner));
-            }
-        }
-        part.logs(ids.last().copied(), None);
-        part.crashes();
-        let processes = part.builder.process_count();
-        writes.iter().for_each(|&(key, value)| part.stand_in(key, value));
-        let mut history = part.builder.finish().expect("a part of a history is one");
-        if self.counts_events || self.has_clock() {
-            history.machines.made_up_times = Some(MadeUpTimes::Positions);
-        }
-        if self.has_latest() {
-            self.hand_on_latest(&ids, pending, &mut history);
-        }
-        // A pending operation ends later than it did, but keeps its place among the operations of its process.
-        history.apart = false;
-        history.are_versions_supposed = self.are_versions_supposed;
-        let mut all = ProgramOrder::as_they_stand(&history.columns.process, history.process_count());
-        for process in 0..processes {
-            let order = all.of_mut(ProcessId::from_index(process));
-            sort::by_key(order, |op| self.end(ids[op.index()]));
-            sort::by_key(order, |op| self.start(ids[op.index()]));
 
-            let is_tied_timeout = |pair: &[OpId]| {
-                let [first, second] = [ids[pair[0].index()], ids[pair[1].index()]];
-                self.end(second) == NEVER && self.start(first) == self.start(second)
+        let mut micros = Vec::new();
+        for &op in &ids {
+            micros.clear();
+            micros.extend(self.micros(op).map(|micro| part.micro(micro)));
+            let operation = part.operation(op, &micros);
+            let pushed = if pending.contains(&op) {
+                part.push_pending(op, &operation)
+            } else {
+                part.push(op, &operation)
             };
-            if self.is_widened() || self.is_timed() && order.windows(2).any(is_tied_timeout) {
-                order.sort_by_cached_key(|op| self.program_rank(ids[op.index()]));
-            }
+            pushed.expect(FITS);
         }
-        history.order = all.into();
-        match self.custom_type() {
-            Some(of) => history.with_type(of.clone()),
-            None => history,
+
+        let start = ids.first().filter(|_| self.is_timed()).map(|&op| self.start(op));
+        for &(key, value) in writes {
+            let process = part.builder.process_text(&format!("\0stand-in {}", part.builder.process_count()));
+            let write = [Micro::new(Function::Write, part.key(key), part.value(value))];
+            let operation = Operation::new(process, Function::Write, &write);
+            part.builder.push(&Operation { outcome: Outcome::Info, start, ..operation }).expect(FITS);
         }
+        part.finish().expect(FITS)
     }
 
-    /// Copies the latest instants that crashes set to a part, even if the part lacks the data that they were derived from.
-    fn hand_on_latest(&self, ids: &[OpId], pending: &[OpId], part: &mut Self) {
-        for (place, &op) in ids.iter().enumerate() {
-            let Some(latest) = self.latest(op) else { continue };
-            let copy = OpId::from_index(place);
-            part.latest.insert(copy, latest);
-            if !pending.contains(&op) {
-                part.set_outcome(copy, self.outcome(op));
-                part.columns.end[place] = self.end(op);
-            }
-        }
+    /// A builder without operations that has the same header, and the same ids for all names and values. The check of a stream fills it
+    /// from its own journal.
+    #[must_use]
+    pub fn without_operations(&self) -> HistoryBuilder {
+        use HistoryField::*;
+        // It is a subset, but its instants count the events, and its operations get other ids.
+        let is_left_out =
+            |field| matches!(field, EventTimes | TimeNotation | TimeUnit | RunSettings | VersionOrders);
+        self.derive_with_ids(|field| is_in_subset(field) && !is_left_out(field))
     }
 
     /// What transactions did to one key, as the history of a register that starts with `initial`. Also returns the transaction of
@@ -124,20 +138,20 @@ impl History {
         self.on_key_among(self.ops(), key, initial)
     }
 
-    /// Like `on_key`, where only some transactions can have touched the key. The time depends only on their number.
+    /// Like `on_key`, where only some transactions, ascending, can have touched the key. The time depends only on their number.
     pub fn on_key_among(
         &self,
         among: impl Iterator<Item = OpId>,
         key: KeyId,
         initial: Value,
     ) -> (Self, Vec<OpId>) {
-        let mut part = Part { whole: self, ids: &[], builder: HistoryBuilder::new(), micros: Vec::new() };
+        let mut part = self.derive(is_on_key);
         // The versions of the transactions that do not touch the key are missing.
         part.builder.let_versions_skip();
-        part.builder.share_machines(self);
         let initial = part.value(initial);
         part.builder.set_initial(initial);
         let mut ops = Vec::new();
+        let mut micros = Vec::new();
         // What a listing says about a key is not an answer of a register.
         let tells = |&op: &OpId| self.outcome(op) != Outcome::Fail && self.function(op) != Function::Keys;
         for op in among.filter(tells) {
@@ -157,189 +171,20 @@ impl History {
                 (Some(_), Some(_)) if is_cas => (Function::Cas, self.answer(op)),
                 (Some(_), Some(_)) => (Function::Cas, Some(true)),
             };
-            part.micros.clear();
-            for micro in read.into_iter().chain(written) {
-                let (key, value) = (part.key(key), part.value(micro.value));
-                part.micros.push(Micro::new(micro.function, key, value));
-            }
-            part.copy(op, function, answer, false);
+            micros.clear();
+            micros.extend(read.into_iter().chain(written).map(|micro| part.micro(micro)));
+            let operation = part.operation(op, &micros);
+            part.push(op, &Operation { function, answer, ..operation }).expect(FITS);
             ops.push(op);
         }
-        (part.builder.finish().expect("a part of a history is one"), ops)
-    }
-}
-
-struct Part<'a> {
-    whole: &'a History,
-    ids: &'a [OpId],
-    builder: HistoryBuilder,
-    /// Scratch: the micro-operations of an operation.
-    micros: Vec<Micro>,
-}
-
-impl Part<'_> {
-    fn value(&mut self, value: Value) -> Value {
-        if value.interned().is_none() {
-            // The handle itself holds the value.
-            return value;
-        }
-        self.whole.values.get(value).map_or(Value::ABSENT, |datum| self.builder.datum(&datum))
-    }
-
-    fn key(&mut self, key: KeyId) -> KeyId {
-        let name = self.value(self.whole.key_name(key));
-        self.builder.key(name)
-    }
-
-    fn lock(&mut self, lock: LockId) -> LockId {
-        let name = self.value(self.whole.lock_name(lock));
-        self.builder.lock(name)
-    }
-
-    fn header(&mut self) {
-        self.builder.set_name(self.whole.name());
-        self.builder.share_machines(self.whole);
-        self.builder.provenance = self.whole.provenance.as_ref().map(Provenance::of_part);
-        // The versions of the operations that are left out are missing.
-        self.builder.let_versions_skip();
-        let initial = self.value(self.whole.default_initial());
-        self.builder.set_initial(initial);
-        if let Some(spec) = self.whole.declared_spec() {
-            self.builder.set_spec(spec);
-        }
-    }
-
-    fn operation(&mut self, op: OpId, pending: bool) {
-        let mut micros = std::mem::take(&mut self.micros);
-        micros.clear();
-        micros.extend(self.whole.micros(op).map(|micro| self.micro(micro)));
-        self.micros = micros;
-        self.copy(op, self.whole.function(op), self.whole.answer(op), pending);
-    }
-
-    /// Copies an operation, with the given function and answer and the micro-operations in the scratch buffer.
-    fn copy(&mut self, op: OpId, function: Function, answer: Option<bool>, pending: bool) {
-        let whole = self.whole;
-        let name = self.value(whole.process_name(whole.process(op)));
-        let process = self.builder.process(name);
-        // A user's data type may compare the name of the client with a value.
-        if whole.allows_overlap() && whole.caller(op) != Value::NULL {
-            let client = self.value(whole.caller(op));
-            self.builder.process(client);
-        }
-        let micros = std::mem::take(&mut self.micros);
-        // The assumed interval of an operation that a crash ended may overlap the next one of its process, so it is set later.
-        let is_cut = pending || whole.latest(op).is_some();
-        let outcome = if is_cut { Outcome::Info } else { whole.outcome(op) };
-        let times = whole.is_timed().then(|| (whole.start(op), whole.end(op)));
-        let operation = Operation {
-            outcome,
-            answer: answer.filter(|_| !pending),
-            shared: whole.shared(op),
-            start: times.map(|(start, _)| start),
-            end: times.map(|(_, end)| end).filter(|&end| end != NEVER && outcome != Outcome::Info),
-            line: whole.line(op),
-            ..Operation::new(process, function, &micros)
-        };
-        let copy = self.builder.push(&operation).expect("a part of a history is one");
-        self.micros = micros;
-        if let Some(replica) = whole.replica(op) {
-            let name = self.value(whole.replica_name(replica));
-            let replica = self.builder.replica(name);
-            self.builder.set_replica(copy, replica);
-        }
-        if let Some(reason) = whole.impossible(op).filter(|_| !pending) {
-            self.builder.set_impossible(copy, reason);
-        }
-        if let Some(until) = whole.until(op) {
-            self.builder.until_of.insert(copy, until);
-        }
-        self.builder.set_level(copy, whole.level(op));
-        let returned = whole.returned(op);
-        if returned.is_known() && !pending {
-            let returned = self.value(returned);
-            self.builder.set_returned(copy, returned);
-        }
-        if let Some(hint) = whole.hint(op) {
-            self.builder.set_hint(copy, hint);
-        }
-        if let Some(version) = whole.version(op).filter(|_| !pending) {
-            self.builder.set_version(copy, version);
-        }
-    }
-
-    fn stand_in(&mut self, key: KeyId, value: Value) {
-        let process = self.builder.process_text(&format!("\0stand-in {}", self.builder.process_count()));
-        let write = [Micro::new(Function::Write, self.key_with_header(key), self.value(value))];
-        let start = self.ids.first().filter(|_| self.whole.is_timed()).map(|&op| self.whole.start(op));
-        let operation =
-            Operation { outcome: Outcome::Info, start, ..Operation::new(process, Function::Write, &write) };
-        self.builder.push(&operation).expect("a write in a new process fits any history");
-    }
-
-    fn micro(&mut self, micro: super::MicroOp) -> Micro {
-        let value = self.value(micro.value);
-        let object = match (micro.key(), micro.lock()) {
-            (Some(key), _) => self.key_with_header(key).0,
-            (None, Some(lock)) => self.lock(lock).0,
-            (None, None) => unreachable!("a micro-operation has a key or a lock"),
-        };
-        Micro { function: micro.function, object, value }
-    }
-
-    /// A key, with what the header says of it.
-    fn key_with_header(&mut self, key: KeyId) -> KeyId {
-        let copy = self.key(key);
-        if let Some(&initial) = self.whole.initial_of.get(&key) {
-            let initial = self.value(initial);
-            self.builder.set_initial_of(copy, initial);
-        }
-        if let Some(lock) = self.whole.guard(key) {
-            let lock = self.lock(lock);
-            self.builder.set_guard(copy, lock);
-        }
-        copy
-    }
-
-    /// Copies the crashes, each at its position among the operations.
-    fn crashes(&mut self) {
-        for event in self.whole.events() {
-            let kind = match event.kind.crash() {
-                None => continue,
-                Some(Crash::Everything) => EventKind::Crash,
-                Some(Crash::Process(process)) => {
-                    let name = self.value(self.whole.process_name(process));
-                    EventKind::ProcessCrash(self.builder.process(name))
-                }
-                Some(Crash::Replica(replica)) => {
-                    let name = self.value(self.whole.replica_name(replica));
-                    EventKind::ReplicaCrash(self.builder.replica(name))
-                }
-            };
-            let position = self.ids.partition_point(|op| op.0 < event.position) as u32;
-            self.builder.events.push(Event { kind, position, time: event.time });
-        }
-    }
-
-    /// Copies the log lines between two operations, as far as they name operations of the part.
-    fn logs(&mut self, after: Option<OpId>, before: Option<OpId>) {
-        let begin = after.map_or(0, |op| op.0 + 1);
-        for log in self.whole.logs() {
-            if log.position < begin || before.is_some_and(|op| log.position > op.0) {
-                continue;
-            }
-            let name = self.value(self.whole.replica_name(log.replica));
-            let replica = self.builder.replica(name);
-            let copy = |op: &OpId| self.ids.binary_search(op).ok().map(OpId::from_index);
-            let writes = log.writes.iter().filter_map(copy).collect();
-            self.builder.push_log_ahead(replica, writes, 0);
-        }
+        (part.finish().expect(FITS), ops)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::history::NEVER;
     use crate::testing::history;
 
     #[test]

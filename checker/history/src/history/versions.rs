@@ -187,19 +187,19 @@ impl History {
     #[must_use]
     #[inline]
     pub fn version(&self, op: OpId) -> Option<i64> {
-        self.version_of.get(op)
+        self.details.version_of.get(op)
     }
 
     /// The same, also in a history that the versions have [settled](Self::settled).
     #[must_use]
     pub fn recorded_version(&self, op: OpId) -> Option<i64> {
-        self.version(op).or_else(|| self.settled_versions.get(op))
+        self.version(op).or_else(|| self.details.settled_versions.get(op))
     }
 
     /// Whether some operation has a version, with or without times.
     #[must_use]
     pub fn has_any_version(&self) -> bool {
-        !self.version_of.is_empty()
+        !self.details.version_of.is_empty()
     }
 
     /// The history in which these further writes have versions, and these writes of unknown outcome did not happen. All other
@@ -211,8 +211,8 @@ impl History {
         missed: &[OpId],
     ) -> Self {
         let mut copy = self.clone();
-        copy.version_of.extend(versions);
-        copy.are_versions_supposed = true;
+        copy.details.version_of.extend(versions);
+        copy.run.are_versions_supposed = true;
         missed.iter().for_each(|&op| copy.set_outcome(op, Outcome::Fail));
         copy
     }
@@ -221,44 +221,44 @@ impl History {
     #[must_use]
     #[inline]
     pub fn are_versions_supposed(&self) -> bool {
-        self.are_versions_supposed
+        self.run.are_versions_supposed
     }
 
     /// Whether versions may leave numbers out, as the header says.
     #[must_use]
     pub fn versions_skip(&self) -> bool {
-        self.versions_skip
+        self.run.versions_skip
     }
 
     /// Whether operations have versions and times.
     #[must_use]
     pub fn has_versions(&self) -> bool {
-        !self.version_of.is_empty() && self.is_timed()
+        !self.details.version_of.is_empty() && self.is_timed()
     }
 
     /// The store's own order of a key's versions, where the header says it.
     #[must_use]
     pub fn version_order(&self, key: KeyId) -> Option<&[OpId]> {
-        self.orders.get(&key).map(Vec::as_slice)
+        self.header.orders.get(&key).map(Vec::as_slice)
     }
 
     /// Whether the header says the order of some key's versions.
     pub(crate) fn has_version_orders(&self) -> bool {
-        !self.orders.is_empty()
+        !self.header.orders.is_empty()
     }
 
     /// The same history with these versions for these operations. `skips` means that the system may leave numbers out.
     #[must_use]
     pub fn with_versions(mut self, versions: impl IntoIterator<Item = (OpId, i64)>, skips: bool) -> Self {
-        self.version_of = versions.into_iter().collect();
-        self.versions_skip = skips;
+        self.details.version_of = versions.into_iter().collect();
+        self.run.versions_skip = skips;
         self
     }
 
     /// The same history without versions.
     pub fn without_versions(&self) -> Self {
         let mut copy = self.clone();
-        copy.version_of.clear();
+        copy.details.version_of.clear();
         copy
     }
 
@@ -266,7 +266,7 @@ impl History {
     pub fn in_intervals(&self, interval: impl Fn(OpId) -> (i64, i64)) -> Self {
         let mut copy = self.clone();
         let held = &mut *copy;
-        held.level_of.clear();
+        held.details.level_of.clear();
         held.apart = false;
         for op in self.ops() {
             (held.columns.start[op.index()], held.columns.end[op.index()]) = interval(op);
@@ -289,12 +289,12 @@ impl History {
     /// # Errors
     /// If versions contradict each other, or the times.
     pub fn settled(&self) -> Option<Result<Self, Clash>> {
-        if self.version_of.is_empty() || !self.is_timed() {
+        if self.details.version_of.is_empty() || !self.is_timed() {
             return None;
         }
         let is_unversioned_read = |op: OpId| {
             let is_read = self.outcome(op) == Outcome::Ok && self.changed_nothing(op);
-            is_read && self.version(op).is_none() && self.level_of.is_empty()
+            is_read && self.version(op).is_none() && self.details.level_of.is_empty()
         };
         let ok = || self.ops().filter(|&op| self.outcome(op) == Outcome::Ok && !is_unversioned_read(op));
         if !ok().all(|op| self.version(op).is_some() && !self.may_have_changed(op)) {
@@ -319,14 +319,14 @@ impl History {
                 op,
             })
             .collect();
-        let settled = settle(ok().map(claim).collect(), &unplaced, self.versions_skip);
+        let settled = settle(ok().map(claim).collect(), &unplaced, self.run.versions_skip);
         Some(settled.map(|mut intervals| {
             let (placed, others) = intervals.split_at_mut(ok().count());
             let reads = others.iter_mut().filter(|interval| is_unversioned_read(interval.op));
             self.end_reads(reads, placed, |op| (self.object(op, joint), self.start(op)));
             let mut settled = self.retimed(&intervals);
             // The intervals of such reads may overlap, although their process orders them.
-            settled.machines.is_widened |= self.ops().any(is_unversioned_read);
+            settled.run.clock_error.is_widened |= self.ops().any(is_unversioned_read);
             settled
         }))
     }
@@ -370,16 +370,16 @@ impl History {
     fn retimed(&self, intervals: &[Interval]) -> Self {
         let mut copy = self.clone();
         let settled = &mut *copy;
-        settled.settled_versions = std::mem::take(&mut settled.version_of);
-        settled.level_of.clear();
-        settled.latest.clear();
+        settled.details.settled_versions = std::mem::take(&mut settled.details.version_of);
+        settled.details.level_of.clear();
+        settled.details.latest.clear();
         settled.apart = false;
         for &Interval { op, start, end } in intervals {
             settled.columns.start[op.index()] = start;
             settled.columns.end[op.index()] = if self.outcome(op) == Outcome::Fail { start } else { end };
         }
         // A lease does not end before its operation happened.
-        for (end, of) in &self.lease_of {
+        for (end, of) in &self.details.lease_of {
             let start = settled.columns.start[of.index()];
             settled.columns.start[end.index()] = start.max(settled.columns.start[end.index()]);
         }
@@ -395,7 +395,7 @@ mod tests {
     /// The versions of a history's operations, in their order.
     fn versioned(text: &str, versions: &[i64]) -> History {
         let mut history = history(text);
-        history.version_of = history.ops().zip(versions.iter().copied()).collect();
+        history.details.version_of = history.ops().zip(versions.iter().copied()).collect();
         history
     }
 
@@ -432,7 +432,7 @@ mod tests {
         let lost = |start: i64| format!("A: W(x)1@0-3 W(x)2@5-9\nB: W(x)3@{start}-20?");
         for (start, skipped) in [(4, None), (12, Some(Clash::Skipped(OpId(0), OpId(1), 2)))] {
             let mut history = history(&lost(start));
-            history.version_of = [(OpId(0), 1), (OpId(1), 3)].into_iter().collect();
+            history.details.version_of = [(OpId(0), 1), (OpId(1), 3)].into_iter().collect();
             assert_eq!(history.settled().unwrap().err(), skipped, "{start}");
         }
     }

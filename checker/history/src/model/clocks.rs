@@ -14,7 +14,9 @@ mod vectors;
 
 use super::guarantees::Guarantees;
 use super::list::Model;
-use crate::history::{Datum, Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
+use crate::history::{
+    Function, History, HistoryBuilder, HistoryField, KeyId, Micro, OpId, Operation, Outcome, Value,
+};
 use rustc_hash::FxHashMap;
 pub use vectors::HappenedBefore;
 
@@ -188,42 +190,56 @@ impl Plan {
     }
 
     fn history(&self, of: &History) -> History {
-        let mut builder = HistoryBuilder::new();
-        let copy = |builder: &mut HistoryBuilder, value| {
-            of.values().get(value).map_or(Value::ABSENT, |datum: Datum| builder.datum(&datum))
-        };
-        let key = |builder: &mut HistoryBuilder, number: i64| {
-            let name = builder.int(number);
-            builder.key(name)
-        };
-        let push = |builder: &mut HistoryBuilder,
-                    (process, now): (usize, i64),
-                    function,
-                    micros: &[Micro],
-                    (outcome, answer)| {
-            let operation = Operation::new(builder.process_int(process as i64), function, micros);
-            builder
-                .push(&Operation { outcome, answer, start: Some(now), end: Some(now), ..operation })
-                .expect("an instant");
-        };
+        let mut derived = of.derive(is_in_encoding);
         let mut micros = Vec::new();
         for (op, &place) in of.ops().zip(&self.places) {
             micros.clear();
             for (micro, old) in of.micros(op).filter_map(|micro| Some((micro, micro.key()?))) {
-                let (new, initial) =
-                    (key(&mut builder, -i64::from(old.0)), copy(&mut builder, of.initial(old)));
-                builder.set_initial_of(new, initial);
-                micros.push(Micro::new(micro.function, new, copy(&mut builder, micro.value)));
+                let key = numbered_key(&mut derived.builder, -i64::from(old.0));
+                let initial = derived.value(of.initial(old));
+                derived.builder.set_initial_of(key, initial);
+                micros.push(Micro::new(micro.function, key, derived.value(micro.value)));
             }
-            push(&mut builder, place, of.function(op), &micros, (of.outcome(op), of.answer(op)));
-            if let Some(version) = of.version(op) {
-                builder.set_version(op, version);
-            }
+            let instant = at_place(&mut derived.builder, place, of.function(op), &micros);
+            let operation = Operation { outcome: of.outcome(op), answer: of.answer(op), ..instant };
+            derived.push(op, &operation).expect("an instant");
         }
         for &(place, function, number, value) in &self.messages {
-            let micro = Micro::new(function, key(&mut builder, number), value);
-            push(&mut builder, place, function, &[micro], (Outcome::Ok, None));
+            let micros = [Micro::new(function, numbered_key(&mut derived.builder, number), value)];
+            let message = at_place(&mut derived.builder, place, function, &micros);
+            derived.builder.push(&message).expect("an instant");
         }
-        builder.finish().expect("no two operations share an instant")
+        derived.finish().expect("no two operations share an instant")
     }
+}
+
+fn is_in_encoding(field: HistoryField) -> bool {
+    use HistoryField::*;
+    match field {
+        Name | Spec | Sources | Retries | Excerpt | SparseVersions | SupposedVersions | Doubts
+        | LineNumbers | Hints | Results | Versions | Impossibilities | Deletes => true,
+        // The messages say the same.
+        LogicalTimes | SessionOrder | Lanes => false,
+        // The encoding has instants and keys of its own.
+        RunSettings | EventTimes | CountsEvents | TimeNotation | TimeUnit | Resolution | MadeUp | Skew
+        | NoClients | Annotations | Initial | InitialOf => false,
+        // Where the clocks count, the history lacks these or the model does not speak of them.
+        CustomType | Original | Store | Offsets | Stream | Protocol | Guards | VersionOrders | Replicas
+        | ReplicaLogs | Deadlines | LeaseEnds | Levels | SettledVersions | Drains | CutOff | Crashes => false,
+    }
+}
+
+fn numbered_key(builder: &mut HistoryBuilder, number: i64) -> KeyId {
+    let name = builder.int(number);
+    builder.key(name)
+}
+
+fn at_place<'m>(
+    builder: &mut HistoryBuilder,
+    (process, now): (usize, i64),
+    function: Function,
+    micros: &'m [Micro],
+) -> Operation<'m> {
+    let operation = Operation::new(builder.process_int(process as i64), function, micros);
+    Operation { start: Some(now), end: Some(now), ..operation }
 }

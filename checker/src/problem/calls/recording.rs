@@ -228,7 +228,9 @@ impl<'a> CallRecording<'a> {
     /// # Errors
     /// If the calls are not valid.
     pub fn finish(&self, mut builder: HistoryBuilder) -> Result<History, CallError> {
-        let CallFeatures { levels, versions, clock, is_in_nanoseconds, .. } = self.features;
+        // The calls and the crashes of this recording have their names and places already.
+        let CallFeatures { levels, versions, clock, is_in_nanoseconds, crashes: _, names: _, places: _ } =
+            self.features;
         builder.set_time_unit(is_in_nanoseconds.then_some(1));
         clock.iter().for_each(|&time| builder.mark_event(Some(time), None));
 

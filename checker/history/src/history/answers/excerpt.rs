@@ -67,13 +67,12 @@ impl History {
             let found = self.micros(op).enumerate().filter(|(_, micro)| is_strange(micro));
             strange.extend(found.map(|(place, micro)| (first + place, known_elements(micro))));
         }
-        self.is_excerpt = true;
+        *self.run.excused.get_or_insert_default() += strange.len();
         if !strange.is_empty() {
             let history = &mut *self;
-            history.excused += strange.len();
             for (place, rest) in strange {
                 history.columns.micro_value[place] =
-                    rest.map_or(Value::ABSENT, |rest| history.values.datum(&rest));
+                    rest.map_or(Value::ABSENT, |rest| history.names.values.datum(&rest));
             }
         }
         self
@@ -91,13 +90,13 @@ impl History {
     /// Whether it is a part of a longer history.
     #[must_use]
     pub fn is_excerpt(&self) -> bool {
-        self.is_excerpt
+        self.run.excused.is_some()
     }
 
     /// How many results [`as_excerpt`](Self::as_excerpt) left unchecked, as a whole or in part.
     #[must_use]
     pub fn excused_results(&self) -> usize {
-        self.excused
+        self.run.excused.unwrap_or(0)
     }
 
     /// If the history only passes amounts between accounts: two reads of all accounts whose totals differ, or one whose total is not the
@@ -144,15 +143,17 @@ impl History {
         let mut keys: Vec<KeyId> = reads().collect::<Option<_>>()?;
 
         if let [key] = keys[..]
-            && let Some(Datum::Map(rows)) = self.values.get(self.micro(op).value)
-            && !self.values.is_map(self.key_name(key))
+            && let Some(Datum::Map(rows)) = self.names.values.get(self.micro(op).value)
+            && !self.names.values.is_map(self.key_name(key))
         {
-            let initial = match self.values.get(self.initial(key)) {
+            let initial = match self.names.values.get(self.initial(key)) {
                 Some(Datum::Map(initial)) if initial.len() == rows.len() => total(&initial),
                 _ => None,
             };
-            let names =
-                rows.iter().map(|row| Datum::Text(row.0.clone())).chain(self.values.get(self.key_name(key)));
+            let names = rows
+                .iter()
+                .map(|row| Datum::Text(row.0.clone()))
+                .chain(self.names.values.get(self.key_name(key)));
             return Some(Balances { names: names.collect(), total: total(&rows)?, initial });
         }
 
@@ -163,14 +164,14 @@ impl History {
             return None;
         }
         Some(Balances {
-            names: keys.iter().filter_map(|&key| self.values.get(self.key_name(key))).collect(),
+            names: keys.iter().filter_map(|&key| self.names.values.get(self.key_name(key))).collect(),
             total: self.micros(op).map(|micro| self.amount(micro.value)).sum::<Option<i128>>()?,
             initial: keys.iter().map(|&key| self.amount(self.initial(key))).sum(),
         })
     }
 
     fn amount(&self, value: Value) -> Option<i128> {
-        amount(&self.values.get(value)?)
+        amount(&self.names.values.get(value)?)
     }
 }
 

@@ -72,10 +72,10 @@ impl History {
     #[inline]
     #[must_use]
     pub fn level(&self, op: OpId) -> OperationLevel {
-        if self.level_of.is_empty() {
+        if self.details.level_of.is_empty() {
             return OperationLevel::Linearizable;
         }
-        self.level_of.get(&op).copied().unwrap_or_default()
+        self.details.level_of.get(&op).copied().unwrap_or_default()
     }
 
     /// The level that an operation must satisfy. An operation that changes something must be linearizable.
@@ -91,15 +91,17 @@ impl History {
     /// The same history with these levels for these operations. All other operations are linearizable.
     #[must_use]
     pub fn with_levels(mut self, levels: impl IntoIterator<Item = (OpId, OperationLevel)>) -> Self {
-        self.level_of.clear();
-        self.level_of.extend(levels.into_iter().filter(|(_, level)| *level != OperationLevel::Linearizable));
+        self.details.level_of.clear();
+        self.details
+            .level_of
+            .extend(levels.into_iter().filter(|(_, level)| *level != OperationLevel::Linearizable));
         self
     }
 
     /// Whether some operation has a level below linearizable.
     #[must_use]
     pub fn has_levels(&self) -> bool {
-        !self.level_of.is_empty()
+        !self.details.level_of.is_empty()
     }
 
     /// Whether an operation observes the state. A later monotonic read must not see an older state.

@@ -1,7 +1,8 @@
 //! Joins histories that were built in pieces, when several threads read parts of one input.
 
 use super::HistoryBuilder;
-use crate::history::{OpId, ProcessId, ReplicaId, Value};
+use crate::history::parts::{Details, Dictionary, Part};
+use crate::history::{OpId, ProcessId, ReplicaId, Stamp, Value};
 use std::collections::TryReserveError;
 
 /// From this many operations on, room for [`MOST`] more is reserved at once. A column that outgrows its room is copied, so its
@@ -16,7 +17,7 @@ impl HistoryBuilder {
     /// Reserves enough room for most histories, unless that was done already.
     #[cold]
     pub(super) fn reserve_most(&mut self) {
-        let Self { columns, marks, lines, .. } = self;
+        let Self { columns, marks, details: Details { lines, .. }, .. } = self;
         let is_list = marks.is_list();
         if columns.process.capacity() > 2 * columns.process.len() {
             return;
@@ -86,12 +87,12 @@ impl HistoryBuilder {
         }
         #[expect(clippy::cast_possible_truncation, reason = "checked above")]
         let (base, base_micros) = (base as u32, base_micros as u32);
-        let rows = self.values.absorb(&other.values);
+        let rows = self.names.values.absorb(&other.names.values);
         let value = |value: Value| value.moved(&rows);
-        let processes = self.processes.absorb(&other.processes, value);
-        let keys = self.keys.absorb(&other.keys, value);
-        let locks = self.locks.absorb(&other.locks, value);
-        let replicas = self.replicas.absorb(&other.replicas, value);
+        let processes = self.names.processes.absorb(&other.names.processes, value);
+        let keys = self.names.keys.absorb(&other.names.keys, value);
+        let locks = self.names.locks.absorb(&other.names.locks, value);
+        let replicas = self.names.replicas.absorb(&other.names.replicas, value);
 
         if self.len() < JOINED && self.len() + other.len() >= JOINED {
             self.reserve_most();
@@ -129,24 +130,13 @@ impl HistoryBuilder {
         }
 
         let moved = |op: OpId| OpId(base + op.0);
-        let at = |(op, replica): (&OpId, &ReplicaId)| (moved(*op), ReplicaId(replicas[replica.index()]));
-        self.replica_of.extend(other.replica_of.iter().map(at));
-        self.returned_of.extend(other.returned_of.iter().map(|(&op, &of)| (moved(op), value(of))));
-        self.until_of.extend(other.until_of.iter().map(|(&op, &until)| (moved(op), until)));
+        let replica = |replica: ReplicaId| ReplicaId(replicas[replica.index()]);
+        self.details.absorb(&other.details, |op| Some(moved(op)), value, replica);
         self.open.absorb(&other.open, moved, value);
-        for (op, stamp) in (0..).map(OpId).zip(&other.stamps.0) {
-            *self.stamps.of_mut(moved(op)) =
-                crate::history::Stamp { clock: stamp.clock.map(&value), ..*stamp };
-        }
-        self.hint_of.extend(other.hint_of.iter().map(|(&op, &hint)| (moved(op), hint)));
-        self.level_of.extend(other.level_of.iter().map(|(&op, &level)| (moved(op), level)));
-        self.impossible.extend(other.impossible.drain(..).map(|(op, reason)| (moved(op), reason)));
-        self.versions_skip |= other.versions_skip;
-        self.version_of.extend(other.version_of.iter().map(|(op, version)| (moved(op), version)));
-        self.deletes.extend(other.deletes.iter().map(|&op| moved(op)));
-        self.lines.absorb(base, lines, &other.lines);
+        self.run.versions_skip |= other.run.versions_skip;
+        self.details.lines.absorb(base, lines, &other.details.lines);
         if self.in_flight.calls().is_empty() {
-            self.busy.go_on(&self.columns, self.processes.len());
+            self.busy.go_on(&self.columns, self.names.processes.len());
         }
         other.empty();
         true
@@ -154,11 +144,13 @@ impl HistoryBuilder {
 
     /// Forgets everything, but keeps the capacity of the columns and the names.
     fn empty(&mut self) {
-        let Self { mut columns, mut processes, mut keys, .. } = std::mem::take(self);
+        let Self { mut columns, names: Dictionary { mut processes, mut keys, .. }, .. } =
+            std::mem::take(self);
         columns.clear();
         processes.clear();
         keys.clear();
-        *self = Self { columns, processes, keys, ..Self::new() };
+        *self =
+            Self { columns, names: Dictionary { processes, keys, ..Dictionary::default() }, ..Self::new() };
     }
 
     /// True if there is nothing but operations.
@@ -166,10 +158,52 @@ impl HistoryBuilder {
         self.events.is_empty()
             && self.logs.is_empty()
             && self.in_flight.calls().is_empty()
-            && self.spec.is_none()
-            && self.initial == Value::NULL
-            && self.initial_of.is_empty()
-            && self.guards.is_empty()
+            && self.run.spec.is_none()
+            && self.header.is_empty()
+    }
+}
+
+impl Details {
+    /// Adds the details of those operations of another builder that `moved` gives an id here.
+    pub(super) fn absorb(
+        &mut self,
+        other: &Self,
+        moved: impl Fn(OpId) -> Option<OpId>,
+        value: impl Fn(Value) -> Value,
+        replica: impl Fn(ReplicaId) -> ReplicaId,
+    ) {
+        let Self {
+            replica_of,
+            stamps,
+            hint_of,
+            returned_of,
+            until_of,
+            level_of,
+            version_of,
+            impossible,
+            deletes,
+            // Each operation brings its line.
+            lines: _,
+            // Only a finished history has these.
+            lease_of: _,
+            settled_versions: _,
+            drains: _,
+            latest: _,
+        } = other;
+
+        for (op, stamp) in (0..).map(OpId).zip(&stamps.0) {
+            let Some(op) = moved(op) else { continue };
+            *self.stamps.of_mut(op) = Stamp { clock: stamp.clock.map(&value), ..*stamp };
+        }
+        self.replica_of.extend(replica_of.iter().filter_map(|(&op, &at)| Some((moved(op)?, replica(at)))));
+        self.hint_of.extend(hint_of.iter().filter_map(|(&op, &hint)| Some((moved(op)?, hint))));
+        self.returned_of.extend(returned_of.iter().filter_map(|(&op, &of)| Some((moved(op)?, value(of)))));
+        self.until_of.extend(until_of.iter().filter_map(|(&op, &until)| Some((moved(op)?, until))));
+        self.level_of.extend(level_of.iter().filter_map(|(&op, &level)| Some((moved(op)?, level))));
+        self.version_of.extend(version_of.iter().filter_map(|(op, version)| Some((moved(op)?, version))));
+        self.impossible
+            .extend(impossible.iter().filter_map(|(op, reason)| Some((moved(*op)?, reason.clone()))));
+        self.deletes.extend(deletes.iter().filter_map(|&op| moved(op)));
     }
 }
 
@@ -219,16 +253,18 @@ mod tests {
 
     fn shown(history: &History) -> String {
         use std::fmt::Write;
-        let mut text = format!("{:?} {:?} {:?}", history.columns, history.order, history.lines);
+        let mut text = format!("{:?} {:?} {:?}", history.columns, history.order, history.details.lines);
         for op in (0..history.len()).map(OpId::from_index) {
-            let (replica, hint) = (history.replica_of.get(&op), history.hint_of.get(&op));
+            let (replica, hint) = (history.details.replica_of.get(&op), history.details.hint_of.get(&op));
             write!(text, "{replica:?} {hint:?} ").unwrap();
         }
-        for names in [&history.processes, &history.keys, &history.locks, &history.replicas] {
-            let names = (0..names.len()).map(|id| history.values.display(names.get(id)));
+        for names in
+            [&history.names.processes, &history.names.keys, &history.names.locks, &history.names.replicas]
+        {
+            let names = (0..names.len()).map(|id| history.names.values.display(names.get(id)));
             write!(text, "{:?}", names.collect::<Vec<_>>()).unwrap();
         }
-        text + &history.values.len().to_string()
+        text + &history.names.values.len().to_string()
     }
 
     #[test]

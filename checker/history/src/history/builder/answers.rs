@@ -72,19 +72,19 @@ impl HistoryBuilder {
 
     /// Records the result of an operation, apart from its argument: the sum after an increment, or the fence of an acquire.
     pub fn set_returned(&mut self, op: OpId, value: Value) {
-        self.returned_of.insert(op, value);
+        self.details.returned_of.insert(op, value);
     }
 
     /// The value that `set_returned` recorded.
     #[must_use]
     pub fn returned(&self, op: OpId) -> Value {
-        self.returned_of.get(&op).copied().unwrap_or(Value::ABSENT)
+        self.details.returned_of.get(&op).copied().unwrap_or(Value::ABSENT)
     }
 
     /// Records the consistency level requested for an operation.
     pub fn set_level(&mut self, op: OpId, level: OperationLevel) {
-        if level != OperationLevel::Linearizable || self.level_of.contains_key(&op) {
-            self.level_of.insert(op, level);
+        if level != OperationLevel::Linearizable || self.details.level_of.contains_key(&op) {
+            self.details.level_of.insert(op, level);
         }
     }
 
@@ -108,13 +108,13 @@ impl HistoryBuilder {
     /// Gives answers to increments their meaning, as far as it is known.
     pub(super) fn settle_sums(&mut self) {
         if self.open.has_sums {
-            self.returned_of.extend(self.open.amounts.drain(..));
+            self.details.returned_of.extend(self.open.amounts.drain(..));
         }
     }
 
     /// Records that an operation's effect may expire from this moment on, on the clock of the history.
     pub fn set_until(&mut self, op: OpId, until: i64) {
-        if self.until_of.insert(op, until).is_none() {
+        if self.details.until_of.insert(op, until).is_none() {
             self.open.leases.push(op);
         }
     }
@@ -151,9 +151,9 @@ impl HistoryBuilder {
     }
 
     /// Interprets answers, turns drains into removals, and adds the ends of leases.
-    pub(super) fn settle_open(&mut self) -> Result<Vec<Drain>, HistoryError> {
+    pub(super) fn settle_open(&mut self) -> Result<(), HistoryError> {
         if self.open.is_empty() {
-            return Ok(Vec::new());
+            return Ok(());
         }
         self.settle_sums();
         let Open { leases, drains, .. } = std::mem::take(&mut self.open);
@@ -161,9 +161,9 @@ impl HistoryBuilder {
         let last: FxHashMap<OpId, usize> = drains.iter().enumerate().map(|(at, (op, _))| (*op, at)).collect();
         let drains = drains.into_iter().enumerate().filter(|(at, (op, _))| last[op] == *at);
         let drains = drains.filter_map(|(_, (op, taken))| self.spell_drain(op, taken).transpose());
-        let drains = drains.collect::<Result<Vec<Drain>, _>>()?;
+        self.details.drains = drains.collect::<Result<_, _>>()?;
         if leases.is_empty() || self.has_ends() {
-            return Ok(drains);
+            return Ok(());
         }
         let acked = self.acked();
         let mut latest = self.marks.times.clone();
@@ -172,11 +172,11 @@ impl HistoryBuilder {
         }
 
         for op in leases {
-            let until = self.until_of.get(&op).copied().unwrap_or_default();
+            let until = self.details.until_of.get(&op).copied().unwrap_or_default();
             let until = self.instant(op, until, &latest)?;
             if self.function(op) == Function::Call {
                 // Its data type compares it with the times of operations.
-                self.until_of.insert(op, until.unwrap_or(i64::MAX));
+                self.details.until_of.insert(op, until.unwrap_or(i64::MAX));
             }
             let Some(until) = until else { continue };
             if let Some((function, micros)) = self.end_of(op, until, &acked) {
@@ -188,14 +188,14 @@ impl HistoryBuilder {
                 let end = Operation {
                     outcome: Outcome::Info,
                     start: timed.then_some(until),
-                    line: self.lines.get(op),
+                    line: self.details.lines.get(op),
                     ..Operation::new(process, function, &micros)
                 };
                 let end = self.push(&end)?;
-                self.lease_of.insert(end, op);
+                self.details.lease_of.insert(end, op);
             }
         }
-        Ok(drains)
+        Ok(())
     }
 
     /// Splits each call with the first name into two calls with the same interval. If the outcome is unknown, the second is left
@@ -213,7 +213,7 @@ impl HistoryBuilder {
                     answer: self.answer(op),
                     start: self.columns.start.get(op.index()).copied(),
                     end: self.columns.end.get(op.index()).copied(),
-                    line: self.lines.get(op),
+                    line: self.details.lines.get(op),
                     ..Operation::new(self.columns.process[op.index()], Function::Call, &micros)
                 })?;
             }
@@ -251,7 +251,7 @@ impl HistoryBuilder {
                 outcome,
                 start: times.map(|(start, _)| start),
                 end: times.map(|(_, end)| end).filter(|_| outcome == Outcome::Ok),
-                line: self.lines.get(op),
+                line: self.details.lines.get(op),
                 ..Operation::new(self.columns.process[op.index()], Function::Dequeue, &micros)
             };
             self.push(&removal)?;
@@ -261,8 +261,9 @@ impl HistoryBuilder {
 
     /// How many values a queue holds initially.
     fn initial_length(&self, key: Option<KeyId>) -> usize {
-        let initial = key.and_then(|key| self.initial_of.get(&key)).copied().unwrap_or(self.initial);
-        match self.values.get(initial) {
+        let initial =
+            key.and_then(|key| self.header.initial_of.get(&key)).copied().unwrap_or(self.header.initial);
+        match self.names.values.get(initial) {
             Some(Datum::List(values)) => values.len(),
             _ => 0,
         }
@@ -271,16 +272,16 @@ impl HistoryBuilder {
     /// Whether the ends of leases were recorded in the history. If so, finds the operation that each one belongs to.
     fn has_ends(&mut self) -> bool {
         let named = |process| {
-            let name = self.values.plain(self.processes.get(process));
+            let name = self.names.values.plain(self.names.processes.get(process));
             Some((process, name.strip_prefix(TIMEOUT)?.parse::<u32>().ok()?))
         };
-        let named: FxHashMap<usize, u32> = (0..self.processes.len()).filter_map(named).collect();
+        let named: FxHashMap<usize, u32> = (0..self.names.processes.len()).filter_map(named).collect();
         for end in (0..self.len()).map(OpId::from_index).filter(|_| !named.is_empty()) {
             let Some(&op) = named.get(&self.columns.process[end.index()].index()) else { continue };
-            if self.until_of.contains_key(&OpId(op))
+            if self.details.until_of.contains_key(&OpId(op))
                 && self.micro(OpId(op), 0).object == self.micro(end, 0).object
             {
-                self.lease_of.insert(end, OpId(op));
+                self.details.lease_of.insert(end, OpId(op));
             }
         }
         !named.is_empty()
@@ -305,7 +306,7 @@ impl HistoryBuilder {
         let has_clock = !self.marks.times.is_empty();
         match self.marks.is_list() && !self.marks.by_time {
             false => Ok(Some(until)),
-            true if !has_clock => Err(HistoryError::NoClock { op, line: self.lines.get(op) }),
+            true if !has_clock => Err(HistoryError::NoClock { op, line: self.details.lines.get(op) }),
             true => {
                 let place = latest.partition_point(|&time| time < until);
                 Ok(i64::try_from(place).ok().filter(|_| place < latest.len()))
@@ -325,12 +326,12 @@ impl HistoryBuilder {
         match self.function(op) {
             _ if self.outcome(op) == Outcome::Fail || refused => None,
             Function::Acquire => {
-                let value = Value::small_int(*self.until_of.get(&op)?)?;
+                let value = Value::small_int(*self.details.until_of.get(&op)?)?;
                 Some((Function::Expire, vec![Micro { function: Function::Expire, value, ..micro }]))
             }
             Function::Write => {
                 let old = Micro { function: Function::Read, ..micro };
-                Some((Function::Cas, vec![old, Micro { value: missing(self.initial), ..micro }]))
+                Some((Function::Cas, vec![old, Micro { value: missing(self.header.initial), ..micro }]))
             }
             Function::Dequeue if micro.value.is_known() && micro.value != Value::NULL => {
                 let gone = acked.get(&(micro.object, micro.value)).is_some_and(|&end| end < until);

@@ -2,12 +2,12 @@
 
 use super::HistoryBuilder;
 use crate::history::error::HistoryError;
-use crate::history::event::PendingLog;
+use crate::history::event::LogOrigin;
 use crate::history::recorded::Recorded;
 use crate::history::{Function, History, NEVER, OpId, Outcome, ProcessId, ProgramOrder, Value};
 use crate::sort;
-use rustc_hash::{FxHashMap, FxHashSet};
-use std::sync::OnceLock;
+use rustc_hash::FxHashSet;
+use std::sync::{Arc, OnceLock};
 use tribunal_base::sort::Sort;
 
 impl HistoryBuilder {
@@ -26,57 +26,30 @@ impl HistoryBuilder {
         }
         self.settle_deletes();
         self.settle_additions();
-        let drains = self.settle_open()?;
+        self.settle_open()?;
         self.settle_listings()?;
         self.check_logs()?;
         self.check_version_orders()?;
         let order = self.program_order()?;
+        let Self { mut run, header, names, columns, mut details, events, logs, marks, .. } = self;
+        if marks.is_list() {
+            run.counts_events = !marks.by_time && marks.times.is_empty();
+            run.clock = (!marks.times.is_empty()).then(|| Arc::new(marks.times));
+        }
+        // In a list of events, they come in the order of their responses.
+        details.deletes.sort_by_rank();
+
         let mut history = Recorded {
-            name: self.name,
-            columns: self.columns,
-            values: self.values,
-            processes: self.processes,
-            keys: self.keys,
-            locks: self.locks,
-            replicas: self.replicas,
+            run,
+            header,
+            names,
+            columns,
+            details,
+            events,
+            logs,
             apart: order.is_none(),
             order: order.map(OnceLock::from).unwrap_or_default(),
-            replica_of: self.replica_of,
-            hint_of: self.hint_of,
-            stamps: self.stamps,
-            returned_of: self.returned_of,
-            until_of: self.until_of,
-            level_of: self.level_of,
-            version_of: self.version_of,
-            settled_versions: Default::default(),
-            are_versions_supposed: false,
-            versions_skip: self.versions_skip,
-            written: self.written,
-            initial: self.initial,
-            initial_of: self.initial_of,
-            guards: self.guards,
-            spec: self.spec,
-            impossible: self.impossible,
-            provenance: self.provenance,
-            events: self.events,
-            logs: self.logs.into_iter().map(|pending| pending.log).collect(),
-            lines: self.lines,
-            store: None,
-            log: None,
-            stream: None,
-            protocol: None,
-            custom: None,
-            deletes: self.deletes,
-            lease_of: self.lease_of,
-            drains,
-            orders: self.orders,
-            counts_events: self.marks.is_list() && !self.marks.by_time && self.marks.times.is_empty(),
-            clock: self.marks.times,
-            latest: FxHashMap::default(),
-            excused: 0,
-            is_excerpt: false,
-            machines: self.machines,
-            doubts: None,
+            clients: Vec::new(),
             kept: Default::default(),
         };
         if history.columns.start.len() < history.columns.process.len() {
@@ -88,7 +61,7 @@ impl HistoryBuilder {
 
     /// Each process's operations, sorted. `None` if they are known to be in order already, and no two of them touch.
     fn program_order(&mut self) -> Result<Option<ProgramOrder>, HistoryError> {
-        let (columns, processes) = (&self.columns, self.processes.len());
+        let (columns, processes) = (&self.columns, self.names.processes.len());
         if columns.start.len() < self.len() {
             return Ok(Some(ProgramOrder::as_they_stand(&columns.process, processes)));
         }
@@ -110,14 +83,14 @@ impl HistoryBuilder {
         // A client may go on at once after a timeout, so that call must not move behind the next one in the same tick.
         let busy_until =
             |op: OpId| if end[op.index()] == NEVER { start[op.index()] } else { end[op.index()] };
-        let key = |op: &OpId| (start[op.index()], busy_until(*op), self.lines.get(*op), op.0);
+        let key = |op: &OpId| (start[op.index()], busy_until(*op), self.details.lines.get(*op), op.0);
         if !ops.is_sorted_by_key(key) {
             // They are in the order of their ids.
-            ops.sort_by_rank_of(|op| self.lines.get(*op));
+            ops.sort_by_rank_of(|op| self.details.lines.get(*op));
             sort::by_key(ops, busy_until);
             sort::by_key(ops, |op| start[op.index()]);
         }
-        if self.machines.is_widened || self.machines.has_lanes && !self.splits_clients {
+        if self.run.clock_error.is_widened || self.run.has_lanes && !self.splits_clients {
             return Ok(());
         }
 
@@ -141,9 +114,9 @@ impl HistoryBuilder {
                 return Err(HistoryError::Overlap {
                     process: self.process_text_of(self.columns.process[op.index()]),
                     first,
-                    first_line: self.lines.get(first),
+                    first_line: self.details.lines.get(first),
                     second: op,
-                    second_line: self.lines.get(op),
+                    second_line: self.details.lines.get(op),
                     start: start[op.index()],
                     end: end[first.index()],
                 });
@@ -154,7 +127,7 @@ impl HistoryBuilder {
     }
 
     fn check_logs(&self) -> Result<(), HistoryError> {
-        for PendingLog { log, line, ahead } in &self.logs {
+        for (log, LogOrigin { line, ahead }) in self.logs.iter().zip(&self.log_origins) {
             for &op in &log.writes {
                 let why = if op.index() >= self.len() {
                     "which does not exist"
@@ -165,7 +138,7 @@ impl HistoryBuilder {
                 } else {
                     continue;
                 };
-                let replica = self.values.display(self.replicas.get(log.replica.index()));
+                let replica = self.names.values.display(self.names.replicas.get(log.replica.index()));
                 return Err(HistoryError::BadLog { line: *line, replica, op, why });
             }
         }
@@ -173,7 +146,7 @@ impl HistoryBuilder {
     }
 
     fn check_version_orders(&self) -> Result<(), HistoryError> {
-        for (&key, order) in &self.orders {
+        for (&key, order) in &self.header.orders {
             let mut named = FxHashSet::default();
             for &op in order {
                 let why = if op.index() >= self.len() {
@@ -188,7 +161,7 @@ impl HistoryBuilder {
                 } else {
                     continue;
                 };
-                let key = self.values.display(self.keys.get(key.index()));
+                let key = self.names.values.display(self.names.keys.get(key.index()));
                 return Err(HistoryError::BadVersions { key, op, why });
             }
         }

@@ -22,14 +22,14 @@ impl HistoryBuilder {
         let open: Vec<OpId> = (0..self.len()).map(OpId::from_index).filter(|&op| self.is_open(op)).collect();
         let mut listed: Vec<Option<FxHashSet<u32>>> = Vec::with_capacity(open.len());
         for &op in &open {
-            let names = match self.values.get(self.micro(op, 0).value) {
+            let names = match self.names.values.get(self.micro(op, 0).value) {
                 Some(Datum::List(names)) => Some(names),
                 _ => None,
             };
             let keys = names.map(|names| {
                 let key = |name| {
-                    let name = self.values.datum(name);
-                    self.keys.intern(name)
+                    let name = self.names.values.datum(name);
+                    self.names.keys.intern(name)
                 };
                 names.iter().map(key).collect()
             });
@@ -40,18 +40,20 @@ impl HistoryBuilder {
         let columns = &self.columns;
         // A failed operation must not add a key that every listing would have to show. An empty key does no harm, and stored
         // histories have it.
-        let are_keys_full = self.initial.is_known() && self.initial != Value::NULL;
+        let are_keys_full = self.header.initial.is_known() && self.header.initial != Value::NULL;
         let counts = (0..self.len()).map(OpId::from_index).flat_map(|op| {
             std::iter::repeat_n(!are_keys_full || self.outcome(op) != Outcome::Fail, self.micro_count(op))
         });
         let micros = columns.micro_function.iter().zip(&columns.micro_object).zip(counts);
         let micros = micros.filter_map(|(micro, counts)| counts.then_some(micro));
         used.extend(micros.filter(|(f, _)| **f != Function::Keys && !f.is_sync()).map(|(_, &key)| key));
-        used.extend(self.initial_of.keys().map(|key| key.0));
+        used.extend(self.header.initial_of.keys().map(|key| key.0));
         let mut used: Vec<u32> = used.into_iter().collect();
         used.sort_by_rank();
         if used.len().saturating_mul(open.len()) > MOST {
-            return Err(HistoryError::TooLong { line: open.first().map_or(0, |&op| self.lines.get(op)) });
+            return Err(HistoryError::TooLong {
+                line: open.first().map_or(0, |&op| self.details.lines.get(op)),
+            });
         }
         self.spell_listings(&open, &listed, &used);
         Ok(())
@@ -60,7 +62,7 @@ impl HistoryBuilder {
     /// Whether a listing is still as recorded: a list, or nothing.
     fn is_open(&self, op: OpId) -> bool {
         let is_list =
-            |value: Value| !value.is_known() || matches!(self.values.get(value), Some(Datum::List(_)));
+            |value: Value| !value.is_known() || matches!(self.names.values.get(value), Some(Datum::List(_)));
         self.function(op) == Function::Keys
             && self.micro_count(op) == 1
             && self.micro(op, 0).function == Function::Keys

@@ -176,7 +176,7 @@ impl HistoryBuilder {
             return self.marks.times.iter_mut().all(scale);
         }
         let events = self.events.iter_mut().filter_map(|event| event.time.as_mut());
-        let events = events.chain(self.until_of.values_mut());
+        let events = events.chain(self.details.until_of.values_mut());
         self.busy.forget();
         self.columns.start.iter_mut().chain(&mut self.columns.end).chain(events).all(scale)
     }
@@ -218,7 +218,7 @@ impl HistoryBuilder {
 
         let first = times.iter().copied().min().unwrap_or_default();
         let tolerance =
-            EventOrder::tolerated_between([first, self.marks.latest], self.written, self.machines.time_unit);
+            EventOrder::tolerated_between([first, self.marks.latest], self.run.written, self.run.time_unit);
         disagreement::measure(times, (0..self.len()).map(span), timeouts, tolerance)
     }
 
@@ -251,17 +251,22 @@ impl HistoryBuilder {
 
     /// Says how many nanoseconds one unit of the written times has.
     pub fn set_time_unit(&mut self, nanoseconds: Option<i64>) {
-        self.machines.time_unit = nanoseconds;
+        self.run.time_unit = nanoseconds;
+    }
+
+    /// Says that the times only count the events.
+    pub fn set_counts_events(&mut self) {
+        self.run.counts_events = true;
     }
 
     /// Says that calls were widened, because times are written with this resolution.
     pub fn set_widened_by(&mut self, ticks: Option<i64>) {
-        self.machines.widened_by = ticks;
+        self.run.widened_by = ticks;
     }
 
     /// Says that some of the times were not recorded.
     pub fn set_made_up_times(&mut self, times: MadeUpTimes) {
-        self.machines.made_up_times = Some(times);
+        self.run.made_up_times = Some(times);
     }
 
     /// The processes, starts and ends of the operations. No end may be moved before its start.
@@ -295,7 +300,7 @@ impl HistoryBuilder {
             return Ok(());
         };
         let op = OpId::from_index(index);
-        Err(HistoryError::EndBeforeStart { op, line: self.lines.get(op), start, end })
+        Err(HistoryError::EndBeforeStart { op, line: self.details.lines.get(op), start, end })
     }
 }
 
@@ -308,7 +313,26 @@ impl History {
     /// Whether a list of events has a recorded clock in addition to its order.
     #[must_use]
     pub fn has_clock(&self) -> bool {
-        !self.clock.is_empty()
+        self.run.clock.is_some()
+    }
+
+    /// Whether the recorded clock orders the operations and the crashes as the list of events does.
+    pub fn is_ordered_by_clock(&self) -> bool {
+        // The end of a lease has been compared with the events already.
+        let Some(clock) = self.run.clock.as_deref().filter(|_| !self.has_deadlines()) else { return false };
+        let crashes = self.crashes().filter_map(|(_, instant)| instant);
+        let starts = self.columns.start.iter().copied().chain(crashes.clone());
+        let ends = self.columns.end.iter().copied().chain(crashes).filter(|&end| end != NEVER);
+        let mut events =
+            Vec::from_iter(starts.map(|start| (start, false)).chain(ends.map(|end| (end, true))));
+        events.sort_by_rank();
+
+        // An end and a start at the same time would overlap.
+        let is_in_order = |pair: &[(i64, bool)]| {
+            let [first, second] = [pair[0].0, pair[1].0].map(|instant| clock[place(instant)]);
+            first < second || first == second && (!pair[0].1 || pair[1].1)
+        };
+        events.last().is_none_or(|last| place(last.0) < clock.len()) && events.windows(2).all(is_in_order)
     }
 
     /// The same history with the times of the recorded clock instead of the positions of events. Anything that is measured in
@@ -323,7 +347,7 @@ impl History {
             return copy;
         }
         let history = &mut *copy;
-        let clock = std::mem::take(&mut history.clock);
+        let clock = history.run.clock.take().unwrap_or_default();
         let at = |instant: i64| if instant == NEVER { NEVER } else { clock[place(instant)] };
         // Different instants may have the same clock reading.
         history.apart = false;
@@ -336,7 +360,7 @@ impl History {
                 *start = recorded.0.max(now);
                 *end = recorded.1.max(*start);
                 if recorded != (*start, *end) {
-                    history.machines.made_up_times = Some(MadeUpTimes::StepsBack);
+                    history.run.made_up_times = Some(MadeUpTimes::StepsBack);
                 }
                 now = if *end == NEVER { *start } else { *end };
             }
@@ -363,7 +387,7 @@ impl History {
         }
         history.order.clone_from(&other.order);
         history.apart = false;
-        history.clock.clone_from(&other.clock);
+        history.run.clock.clone_from(&other.run.clock);
         history.events.clone_from(&other.events);
         Some(copy)
     }

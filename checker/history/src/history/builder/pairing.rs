@@ -84,8 +84,8 @@ impl HistoryBuilder {
 
     /// Ends the calls that a crash hits.
     pub(super) fn crash(&mut self, crash: Crash) {
-        let Self { in_flight, replica_of, .. } = self;
-        in_flight.crash(|call| match crash {
+        let replica_of = &self.details.replica_of;
+        self.in_flight.crash(|call| match crash {
             Crash::Everything => true,
             Crash::Process(process) => call.process == process,
             Crash::Replica(replica) => replica_of.get(&call.op) == Some(&replica),
@@ -171,6 +171,6 @@ impl HistoryBuilder {
     }
 
     pub(super) fn process_text_of(&self, process: ProcessId) -> String {
-        self.values.display(self.processes.get(process.index()))
+        self.names.values.display(self.names.processes.get(process.index()))
     }
 }

@@ -9,7 +9,7 @@ use tribunal_protocols::{Log, NONE};
 impl HistoryBuilder {
     /// The logical times of an operation, to be filled in.
     pub fn stamp_mut(&mut self, op: OpId) -> &mut Stamp {
-        self.stamps.of_mut(op)
+        self.details.stamps.of_mut(op)
     }
 }
 
@@ -33,14 +33,14 @@ impl History {
     /// The same history with the schedule that it was made from. Transaction `i` of the schedule is operation `i`.
     #[must_use]
     pub fn with_protocol(mut self, log: Log) -> Self {
-        self.protocol = Some(Arc::new(log));
+        self.run.protocol = Some(Arc::new(log));
         self
     }
 
     /// The log of a protocol, or the schedule, that this history stands for.
     #[must_use]
     pub fn protocol(&self) -> Option<&Log> {
-        self.protocol.as_deref()
+        self.run.protocol.as_deref()
     }
 
     /// Whether it is the log of a protocol and nothing else. A schedule is a history of transactions, too.
@@ -68,30 +68,18 @@ impl History {
     /// The logical times of an operation.
     #[must_use]
     pub fn stamp(&self, op: OpId) -> Stamp {
-        self.stamps.0.get(op.index()).copied().unwrap_or_default()
+        self.details.stamps.0.get(op.index()).copied().unwrap_or_default()
     }
 
     /// Whether some operation has a vector clock.
     #[must_use]
     pub fn has_vector_clocks(&self) -> bool {
-        self.stamps.0.iter().any(|stamp| stamp.clock.is_some())
+        self.details.stamps.0.iter().any(|stamp| stamp.clock.is_some())
     }
 
     /// Whether some transaction has a commit timestamp.
     #[must_use]
     pub fn has_timestamps(&self) -> bool {
-        self.stamps.0.iter().any(|stamp| stamp.commit.is_some())
-    }
-
-    /// Like [`subset`](Self::subset) for ascending operations, but keeps their logical times.
-    #[must_use]
-    pub fn stamped_subset(&self, operations: &[OpId]) -> Self {
-        let mut part = self.subset(operations, &[]);
-        for &op in operations {
-            let clock = self.stamp(op).clock.and_then(|clock| self.values.get(clock));
-            let clock = clock.map(|clock| part.values.datum(&clock));
-            part.stamps.0.push(Stamp { clock, ..self.stamp(op) });
-        }
-        part
+        self.details.stamps.0.iter().any(|stamp| stamp.commit.is_some())
     }
 }

@@ -9,17 +9,17 @@ use std::sync::Arc;
 impl HistoryBuilder {
     /// Records the field `run` of the header. Whatever has another shape than the runner's is kept, and means nothing.
     pub fn set_run(&mut self, run: Datum) {
-        self.provenance = Some(Arc::new(Provenance::new(run)));
+        self.run.provenance = Some(Arc::new(Provenance::new(run)));
     }
 
     /// Whether the header says that `tribunal run` recorded the history.
     pub fn is_of_run(&self) -> bool {
-        self.provenance.as_deref().is_some_and(Provenance::is_of_run)
+        self.run.provenance.as_deref().is_some_and(Provenance::is_of_run)
     }
 
     /// Records that the response to the last operation was impossible.
     pub fn set_impossible(&mut self, op: OpId, reason: &str) {
-        debug_assert!(self.impossible.last().is_none_or(|last| last.0 < op));
-        self.impossible.push((op, reason.into()));
+        debug_assert!(self.details.impossible.last().is_none_or(|last| last.0 < op));
+        self.details.impossible.push((op, reason.into()));
     }
 }

@@ -28,8 +28,8 @@ impl HistoryBuilder {
     /// If there is no such operation.
     pub fn set_delete(&mut self, op: OpId) {
         let at = self.columns.first_micro(op);
-        self.columns.micro_value[at] = missing(self.initial);
-        self.deletes.push(op);
+        self.columns.micro_value[at] = missing(self.header.initial);
+        self.details.deletes.push(op);
     }
 
     /// Turns puts into writes if nothing is appended. They then replace the value of a register, which every model can check, and
@@ -53,7 +53,7 @@ impl HistoryBuilder {
         if !Function::Put.is_in(functions) {
             return;
         }
-        match self.spec.as_deref() {
+        match self.run.spec.as_deref() {
             // Histories do not depend on data types, so a test of `SpecKind::meaning` keeps this list complete.
             Some("register" | "cas-register" | "multi-register" | "lww-register" | "mv-register") => {
                 return self.write_puts();
@@ -66,9 +66,9 @@ impl HistoryBuilder {
         for (row, &function) in self.columns.micro_function.iter().enumerate() {
             let value = self.columns.micro_value[row];
             match function {
-                _ if self.values.is_list(value) => {
+                _ if self.names.values.is_list(value) => {
                     let is_empty =
-                        matches!(self.values.get(value), Some(Datum::List(list)) if list.is_empty());
+                        matches!(self.names.values.get(value), Some(Datum::List(list)) if list.is_empty());
                     let is_put = matches!(function, Function::Put | Function::Write);
                     put_empty |= is_empty && is_put;
                     found_empty |= is_empty && !is_put;
@@ -83,18 +83,18 @@ impl HistoryBuilder {
         if found_empty && !put_empty {
             return;
         }
-        if blanks && !put_blank && self.initial == Value::NULL {
+        if blanks && !put_blank && self.header.initial == Value::NULL {
             if nulls {
                 return;
             }
-            self.initial = Value::BLANK;
+            self.header.initial = Value::BLANK;
         }
         self.write_puts();
     }
 
     /// Turns deletes into puts.
     fn replace_lists(&mut self) {
-        for op in &self.deletes {
+        for op in &self.details.deletes {
             let at = self.columns.first_micro(*op);
             if self.columns.function[op.index()] != Function::Write {
                 continue;
@@ -115,7 +115,11 @@ impl HistoryBuilder {
 
     /// Gives deletes the value that a missing key reads as.
     pub(in crate::history) fn settle_deletes(&mut self) {
-        write_missing(&mut self.columns, (&self.deletes, &self.lease_of), self.initial);
+        write_missing(
+            &mut self.columns,
+            (&self.details.deletes, &self.details.lease_of),
+            self.header.initial,
+        );
     }
 }
 
@@ -123,7 +127,11 @@ impl History {
     /// Sets the value of deletes again, after the initial value has changed.
     pub(in crate::history) fn settle_deletes(&mut self) {
         let held = &mut **self;
-        write_missing(&mut held.columns, (&held.deletes, &held.lease_of), held.initial);
+        write_missing(
+            &mut held.columns,
+            (&held.details.deletes, &held.details.lease_of),
+            held.header.initial,
+        );
     }
 }
 

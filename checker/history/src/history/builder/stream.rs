@@ -6,9 +6,9 @@
 
 use super::answers::Open;
 use super::{HistoryBuilder, Micro, Operation};
-use crate::history::lines::Lines;
 use crate::history::recorded::Recorded;
 use crate::history::{Event, Function, History, LockId, NEVER, OpId, Outcome, ProcessId, Value};
+use std::mem::swap;
 use tribunal_base::sort::Sort;
 
 #[doc(hidden)]
@@ -16,13 +16,13 @@ impl HistoryBuilder {
     /// The number of processes named so far.
     #[must_use]
     pub fn process_count(&self) -> usize {
-        self.processes.len()
+        self.names.processes.len()
     }
 
     /// The number of keys named so far.
     #[must_use]
     pub fn key_count(&self) -> usize {
-        self.keys.len()
+        self.names.keys.len()
     }
 
     /// The process of a pushed operation.
@@ -39,13 +39,13 @@ impl HistoryBuilder {
     /// The lock of that name, if there is one yet.
     #[must_use]
     pub fn find_lock(&self, name: Value) -> Option<LockId> {
-        self.locks.find(name).map(LockId)
+        self.names.locks.find(name).map(LockId)
     }
 
     /// Sets the initial value of every key, including keys that have their own.
     pub fn set_initial_of_all(&mut self, value: Value) {
-        self.initial = value;
-        self.initial_of.clear();
+        self.header.initial = value;
+        self.header.initial_of.clear();
     }
 
     /// Lends what has been built so far as a history without program order.
@@ -72,27 +72,32 @@ impl HistoryBuilder {
         self.spare = Some(history);
     }
 
-    /// Exchanges all that a history has too. A stream does that twice for each event, so nothing is built or
-    /// dropped, and what most streams lack is not touched.
+    /// Exchanges all that a history has too. A stream does that twice for each event, so nothing is built or dropped.
     fn swap_with(&mut self, recorded: &mut Recorded) {
-        macro_rules! swap {
-            ($($field:ident),+) => { $(std::mem::swap(&mut self.$field, &mut recorded.$field);)+ };
-        }
-        macro_rules! swap_if_any {
-            ($($field:ident),+) => {
-                $(if !(self.$field.is_empty() && recorded.$field.is_empty()) { swap!($field); })+
-            };
-        }
-        swap!(columns, lines, processes, keys, initial, spec, provenance, written, versions_skip, impossible);
-        swap_if_any!(name, values, locks, replicas, initial_of, guards, events, deletes, orders);
-        swap_if_any!(replica_of, hint_of, returned_of, until_of, level_of, version_of, lease_of);
-        if !(self.stamps.0.is_empty() && recorded.stamps.0.is_empty()) {
-            swap!(stamps);
-        }
+        let Recorded {
+            run,
+            header,
+            names,
+            columns,
+            details,
+            events,
+            logs,
+            order: _,
+            apart: _,
+            clients: _,
+            kept: _,
+        } = recorded;
+        swap(&mut self.run, run);
+        swap(&mut self.header, header);
+        swap(&mut self.names, names);
+        swap(&mut self.columns, columns);
+        swap(&mut self.details, details);
+        swap(&mut self.events, events);
+        swap(&mut self.logs, logs);
     }
 
     /// Forgets every operation that is not in flight, and everything recorded besides operations. The operations in flight keep
-    /// their order and are renumbered. Returns their old ids.
+    /// their order and their details, and are renumbered. Returns their old ids.
     ///
     /// # Complexity
     /// Linear in what is in flight.
@@ -102,21 +107,14 @@ impl HistoryBuilder {
         let rows: Vec<Row> = kept.iter().map(|&op| self.row(op)).collect();
         self.columns.clear();
         self.busy.forget();
-        self.lines = Lines::default();
         self.events.clear();
         self.logs.clear();
-        self.replica_of.clear();
-        self.hint_of.clear();
-        self.stamps.0.clear();
-        self.returned_of.clear();
-        self.until_of.clear();
+        self.log_origins.clear();
+        self.header.orders.clear();
         self.open = Open::default();
-        self.level_of.clear();
-        self.version_of.clear();
-        self.deletes.clear();
-        self.lease_of.clear();
-        self.orders.clear();
-        self.impossible.clear();
+        let details = std::mem::take(&mut self.details);
+        let moved = |op: OpId| kept.binary_search(&op).ok().map(OpId::from_index);
+        self.details.absorb(&details, moved, |value| value, |replica| replica);
         for (place, row) in rows.iter().enumerate() {
             let op = OpId::from_index(place);
             self.columns.start.push(row.start);
@@ -137,27 +135,7 @@ impl HistoryBuilder {
             answer: self.answer(op),
             shared: flags & 16 != 0,
             start: self.columns.start[at],
-            line: self.lines.get(op),
-        }
-    }
-}
-
-#[doc(hidden)]
-impl History {
-    /// A builder without operations that has the same header, and the same ids for all names and values.
-    #[must_use]
-    pub fn without_operations(&self) -> HistoryBuilder {
-        HistoryBuilder {
-            name: self.name.clone(),
-            values: self.values.clone(),
-            processes: self.processes.clone(),
-            keys: self.keys.clone(),
-            locks: self.locks.clone(),
-            initial: self.initial,
-            initial_of: self.initial_of.clone(),
-            guards: self.guards.clone(),
-            spec: self.spec.clone(),
-            ..HistoryBuilder::default()
+            line: self.details.lines.get(op),
         }
     }
 }
@@ -189,7 +167,24 @@ impl Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::Response;
+    use crate::history::{OperationLevel, Response};
+
+    #[test]
+    fn a_call_in_flight_keeps_its_details() {
+        let mut builder = HistoryBuilder::new();
+        let read = [Micro::new(Function::Read, builder.key_text("x"), Value::ABSENT)];
+        let [first, second] = [0, 1].map(|process| builder.process_int(process));
+        builder
+            .push(&Operation { start: Some(0), end: Some(1), ..Operation::new(first, Function::Read, &read) })
+            .unwrap();
+        let call = builder
+            .invoke(&Operation { start: Some(2), ..Operation::new(second, Function::Read, &read) })
+            .unwrap();
+        builder.set_level(call, OperationLevel::Eventual);
+
+        builder.forget_answered();
+        assert_eq!(builder.finish().unwrap().level(OpId(0)), OperationLevel::Eventual);
+    }
 
     #[test]
     fn what_is_in_flight_is_kept() {

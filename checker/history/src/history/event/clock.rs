@@ -86,7 +86,7 @@ impl History {
     /// How its times were written.
     #[must_use]
     pub fn clock(&self) -> Clock {
-        self.written
+        self.run.written
     }
 
     /// An instant as it was written. If instants are positions in a list of events that has a clock, this is the clock's reading.
@@ -104,20 +104,20 @@ impl History {
     /// ```
     #[must_use]
     pub fn time(&self, instant: i64) -> String {
-        if instant == NEVER { "never".into() } else { self.written.text(self.shown(instant)) }
+        if instant == NEVER { "never".into() } else { self.run.written.text(self.shown(instant)) }
     }
 
     /// How much later `instant` is than `base`, in the times that [`time`](Self::time) shows.
     #[must_use]
     pub fn time_after(&self, base: i64, instant: i64) -> String {
-        self.written.gap(self.shown(instant).saturating_sub(self.shown(base)).max(0))
+        self.run.written.gap(self.shown(instant).saturating_sub(self.shown(base)).max(0))
     }
 
     /// What the clock showed at an instant. That is the instant itself, unless instants are places in a list of events.
     #[must_use]
     pub fn shown(&self, instant: i64) -> i64 {
         let place = usize::try_from(instant).ok();
-        place.and_then(|place| self.clock.get(place)).copied().unwrap_or(instant)
+        place.and_then(|place| self.run.clock.as_ref()?.get(place)).copied().unwrap_or(instant)
     }
 }
 

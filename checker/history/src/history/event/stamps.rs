@@ -60,6 +60,10 @@ pub struct Stamp {
 pub(crate) struct Stamps(pub Vec<Stamp>);
 
 impl Stamps {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.iter().all(|stamp| *stamp == Stamp::default())
+    }
+
     pub(crate) fn of_mut(&mut self, op: OpId) -> &mut Stamp {
         self.0.resize(self.0.len().max(op.index() + 1), Stamp::default());
         &mut self.0[op.index()]

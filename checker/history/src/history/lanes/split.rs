@@ -15,13 +15,15 @@ type Span = [OpId; 2];
 impl HistoryBuilder {
     /// Lets a client have several calls in flight.
     pub fn allow_overlap(&mut self) {
-        self.machines.has_lanes = true;
+        self.run.has_lanes = true;
         self.splits_clients = true;
     }
 
     /// Moves the overlapping calls of each client to lanes.
     pub(in crate::history) fn split_into_lanes(&mut self) {
-        let clients = clients((0..self.processes.len()).map(|at| self.values.plain(self.processes.get(at))));
+        let clients = clients(
+            (0..self.names.processes.len()).map(|at| self.names.values.plain(self.names.processes.get(at))),
+        );
         let columns = &self.columns;
         let client_of: Vec<ProcessId> = columns.process.iter().map(|lane| clients[lane.index()]).collect();
         let mut ops: Vec<OpId> = (0..columns.start.len()).map(OpId::from_index).collect();
@@ -50,7 +52,8 @@ impl HistoryBuilder {
             by_lock.entry(self.lock_of(op)).or_default().push(op);
         }
 
-        let name = super::client_name(&self.values.plain(self.processes.get(client.index()))).to_owned();
+        let name =
+            super::client_name(&self.names.values.plain(self.names.processes.get(client.index()))).to_owned();
         let lanes: Vec<Vec<OpId>> =
             by_lock.values().flat_map(|ops| self.first_fit(self.spans(ops))).collect();
         let (mut first, mut number) = (BTreeSet::new(), 0);

@@ -23,7 +23,7 @@
 
 use super::{Custom, CustomOp};
 use crate::history::{
-    Datum, Function, History, HistoryBuilder, KeyId, Micro, Operation, OperationLevel, Outcome, Value,
+    Datum, Function, History, HistoryField, KeyId, Micro, Operation, OperationLevel, Outcome, Value,
 };
 use crate::limits;
 use crate::spec::{Decoder, Object, RecordedSpec, SequentialSpec};
@@ -142,17 +142,29 @@ fn role(row: &[Option<u32>]) -> Option<Role> {
     })
 }
 
+fn is_kept(field: HistoryField) -> bool {
+    use HistoryField::*;
+    match field {
+        Name | RunSettings | Sources | Retries | EventTimes | CountsEvents | TimeNotation | TimeUnit
+        | Resolution | MadeUp | Skew | Lanes | NoClients | Excerpt | SparseVersions | SupposedVersions
+        | Doubts | Original | Store | Offsets | Stream | Protocol | LineNumbers | Replicas | LogicalTimes
+        | Hints | Levels | Versions | SettledVersions | Impossibilities | CutOff | Crashes | Annotations
+        | ReplicaLogs | SessionOrder => true,
+        // The steps of the type have turned these into states and roles.
+        Spec | CustomType | Initial | InitialOf | Results | Deadlines | LeaseEnds | Deletes | Drains => false,
+        // Calls take no locks, and write no recorded versions.
+        Guards | VersionOrders => false,
+    }
+}
+
 /// The same operations on registers that hold numbers of states.
 fn rewritten(history: &History, role: &dyn Fn(usize) -> Role) -> Option<History> {
-    let mut builder = HistoryBuilder::new();
-    builder.set_name(history.name());
-    builder.share_machines(history);
+    let mut derived = history.derive(is_kept);
     let state = |number: u32| Value::small_int(number.into());
-    builder.set_initial(state(0)?);
+    derived.builder.set_initial(state(0)?);
     for op in history.ops() {
-        let process = builder.process_int(history.process(op).0.into());
         let key = history.micro(op).key().map_or(0, |key| key.0);
-        let key: KeyId = builder.key(state(key)?);
+        let key: KeyId = derived.builder.key(state(key)?);
         let micro = |function, value| Micro::new(function, key, value);
         let cas =
             |from, to| Some(vec![micro(Function::Read, state(from)?), micro(Function::Write, state(to)?)]);
@@ -166,21 +178,12 @@ fn rewritten(history: &History, role: &dyn Fn(usize) -> Role) -> Option<History>
             Role::Attempt(from, to) if outcome != Outcome::Ok => (Function::Cas, cas(from, to)?, None),
             Role::Attempt(..) => return None,
         };
-        let times = history.is_timed().then(|| (history.start(op), history.end(op)));
-        let operation = Operation {
-            outcome,
-            answer,
-            start: times.map(|(start, _)| start),
-            end: times.map(|(_, end)| end).filter(|_| outcome != Outcome::Info),
-            line: history.line(op),
-            ..Operation::new(process, function, &micros)
-        };
-        let copy = builder.push(&operation).ok()?;
         // Only the definition can say what it has read.
         if history.level(op) == OperationLevel::MonotonicReads {
             return None;
         }
-        builder.set_level(copy, history.level(op));
+        let operation = derived.operation(op, &micros);
+        derived.push(op, &Operation { function, answer, shared: false, ..operation }).ok()?;
     }
-    builder.finish().ok()
+    derived.finish().ok()
 }

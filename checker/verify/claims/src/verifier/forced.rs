@@ -80,7 +80,7 @@ impl Verifier<'_> {
         let pair = [from.min(to), from.max(to)];
         let (earlier, later) = if from < to { (OpId(0), OpId(1)) } else { (OpId(1), OpId(0)) };
         let is_source = || {
-            HappenedBefore::of(&self.history.stamped_subset(&pair))
+            HappenedBefore::of(&self.history.stamped_subset(&pair, &[]))
                 .is_ok_and(|before| before.sources(later).contains(&earlier))
         };
         from != to && self.history.has_vector_clocks() && (self.in_program_order(from, to) || is_source())

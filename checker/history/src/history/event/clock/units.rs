@@ -62,6 +62,16 @@ pub fn ticks_per_second(clock: Clock, unit: Option<i64>, time: i64) -> Option<i6
     ticks_per_unit.checked_mul(SECOND / unit)
 }
 
+/// The clock and the unit of integer times with so many ticks in a second. `None` unless that is a power of ten.
+pub fn of_ticks(ticks_per_second: i64) -> Option<(Clock, i64)> {
+    if 10_i64.pow(ticks_per_second.checked_ilog10()?) != ticks_per_second {
+        return None;
+    }
+    let unit = UNITS.into_iter().map(|unit| unit.1).find(|unit| SECOND / unit <= ticks_per_second)?;
+    let ticks = ticks_per_second / (SECOND / unit);
+    Some((if ticks == 1 { Clock::Integers } else { Clock::Fractions(ticks) }, unit))
+}
+
 /// A length of time as a user has given it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Length {
@@ -114,7 +124,7 @@ impl History {
     /// Says how its times were written.
     #[must_use]
     pub fn written_as(mut self, clock: Clock) -> Self {
-        self.written = clock;
+        self.run.written = clock;
         self
     }
 
