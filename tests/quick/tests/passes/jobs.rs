@@ -332,3 +332,13 @@ fn warnings_of_other_releases_are_denied_too() {
         assert_eq!(codes, [0, 4, 0], "{file}");
     }
 }
+
+#[test]
+fn a_long_list_without_its_initial_elements_is_violated_in_every_read() {
+    let appends = Vec::from_iter((1..=7).map(|element| format!(r#"["append","k",{element}]"#))).join(",");
+    let read = "{\"process\":0,\"f\":\"txn\",\"value\":[[\"r\",\"k\",[1,2,3,4,5,6,7]]]}\n";
+    let text = format!(
+        "{{\"tribunal\":1,\"initial\":[99]}}\n{{\"process\":0,\"f\":\"txn\",\"value\":[{appends}]}}\n{read}{read}"
+    );
+    assert_eq!(run(&folder(&[("h", &text)]), "check h -m serializable").code, 1);
+}

@@ -69,7 +69,7 @@ impl Lists {
             self.bits.push(bits);
         }
         let is_longest = builder.read_list(key.0, &self.bits);
-        if let Some((of, count)) = beginning.filter(|_| is_longest) {
+        if let Some((of, count)) = beginning.filter(|_| is_longest && appended != usize::MAX) {
             self.of.insert(key, (of, count as usize));
         }
     }
