@@ -18,6 +18,7 @@
 //! Views, reads-from and arbitrations take time O(n log n) in the length of the history and of the certificate, and a few
 //! words an operation; nothing recurses. Cores take exponential time, within a budget of steps.
 
+mod banks;
 mod converged;
 mod core;
 mod cycle;
@@ -209,6 +210,9 @@ fn of_operations(
         _ => None,
     };
     if let Some(level) = level {
+        if let Err(why) = banks::check(history) {
+            return Ok(Verification::Refuted(why));
+        }
         let history = &*declaring(history, spec);
         let found = match certificate {
             Certificate::Witness(super::Witness::Transactions(witnessed)) => {

@@ -10,10 +10,12 @@ pub(super) fn reason(ops: &Object<'_>) -> Option<Because> {
     let (balances, initial) =
         (bank::balances(ops.history, ops.stuck)?, bank::initial(ops.history, ops.stuck)?);
 
-    let (found, total) = (bank::total(&balances)?, bank::total(&initial)?);
-    let has_all =
-        accounts.len() == balances.len() && accounts.iter().all(|account| balances.contains_key(&*account.0));
-    if has_all && found != total {
+    // An account that the read omits is empty.
+    let opening =
+        |account: &(Box<str>, Datum)| if let Datum::Int(amount) = account.1 { Some(amount) } else { None };
+    let total = accounts.iter().try_fold(0_i64, |total, account| total.checked_add(opening(account)?))?;
+    let found = bank::total(&balances)?;
+    if found != total {
         return Some(Because::WrongTotal { found, total });
     }
 

@@ -68,6 +68,10 @@ pub(super) struct Keys<'a> {
     types: Types,
     /// The initial values by the names of their keys, if they were given as one map.
     by_name: FxHashMap<Box<str>, Value>,
+    /// The initial values of the rows that are no keys of the history, where a table is read directly.
+    idle_rows: FxHashMap<u32, Value>,
+    /// The accounts of a bank that no transfer touches. They are counters all the same, so one that a read omits is empty.
+    idle_accounts: FxHashSet<u32>,
     /// See [`earlier`](Self::earlier).
     pub(super) is_earlier: bool,
 }
@@ -102,6 +106,8 @@ impl<'a> Keys<'a> {
             starts_with_map,
             types,
             by_name: FxHashMap::default(),
+            idle_rows: FxHashMap::default(),
+            idle_accounts: FxHashSet::default(),
             is_earlier: false,
         };
         keys.by_name = keys.found(history.default_initial());
@@ -117,12 +123,19 @@ impl<'a> Keys<'a> {
     /// The keys with the rows of each table in their order in release bc20dca. `None` if there is no table.
     pub(super) fn earlier(mut self) -> Option<Self> {
         self.tables.values_mut().for_each(|rows| Rc::make_mut(rows).sort_by_rank_of(|row| row.key));
-        (!self.tables.is_empty()).then_some(Self { is_earlier: true, ..self })
+        (!self.tables.is_empty()).then_some(Self {
+            is_earlier: true,
+            idle_accounts: FxHashSet::default(),
+            ..self
+        })
     }
 
-    /// The kind of a key. Extra keys are registers.
+    /// The kind of a key. Extra keys are registers, unless they are accounts.
     #[inline]
     pub(super) fn kind(&self, key: KeyId) -> Kind {
+        if !self.idle_accounts.is_empty() && self.idle_accounts.contains(&key.0) {
+            return Kind::Counter;
+        }
         self.kinds.get(key.index()).copied().unwrap_or(Kind::Register)
     }
 
@@ -220,8 +233,53 @@ impl<'a> Keys<'a> {
                     }
                 }
             }
+            if looked_at(history, *table).is_none() {
+                self.add_idle_rows(*table, &mut rows, &values[table.index()]);
+            }
             rows.sort_by(|a, b| a.name.cmp(&b.name));
             self.tables.insert(*table, rows.into());
+        }
+    }
+
+    /// Adds the rows that only the header names, and notes how the rows start that no step changes. `reads` has what the table
+    /// returned.
+    fn add_idle_rows(&mut self, table: KeyId, rows: &mut Vec<Row>, reads: &[Value]) {
+        let history = self.history;
+        let is_bank = self.types.counters || !self.written.contains(&true);
+        let is_amount = |value: Value| super::number(history, value).is_some();
+        let initial = self.found(history.initial(table));
+
+        let named = FxHashSet::from_iter(rows.iter().map(|row| row.name.clone()));
+        let is_empty = |value: Value| value == Value::NULL || is_bank && value.as_small_int() == Some(0);
+        let mut unnamed =
+            Vec::from_iter(initial.iter().filter(|row| !named.contains(row.0) && !is_empty(*row.1)));
+        unnamed.sort_by_key(|row| row.0);
+        for (name, _) in unnamed {
+            rows.push(Row { name: name.clone(), key: self.extra(name.to_string()), state: State::There });
+        }
+
+        let is_idle = |row: &&Row| {
+            self.kind(KeyId(row.key)) == Kind::Register && self.written.get(row.key as usize) != Some(&true)
+        };
+        let idle = Vec::from_iter(rows.iter().filter(is_idle));
+        let found =
+            reads.iter().take_while(|_| is_bank && !idle.is_empty()).flat_map(|&read| self.found(read));
+        let no_amounts = FxHashSet::from_iter(found.filter(|row| !is_amount(row.1)).map(|row| row.0));
+        for row in idle {
+            if self.has(row.key) && history.values().is_map(history.initial(table)) {
+                self.idle_rows.insert(row.key, initial.get(&row.name).copied().unwrap_or(Value::NULL));
+            }
+            if is_bank && !no_amounts.contains(&row.name) && is_amount(self.initial_of_row(row.key)) {
+                self.idle_accounts.insert(row.key);
+            }
+        }
+    }
+
+    fn initial_of_row(&self, key: u32) -> Value {
+        match self.idle_rows.get(&key) {
+            Some(&initial) => initial,
+            None if self.has(key) => self.history.default_initial(),
+            None => self.initial(KeyId(key)),
         }
     }
 
@@ -313,6 +371,9 @@ impl<'a> Keys<'a> {
         }
         for (key, value) in history.initial_values() {
             self.set_initial(builder, key, value);
+        }
+        for &key in self.idle_rows.keys().chain(&self.idle_accounts) {
+            self.set_initial(builder, KeyId(key), self.initial_of_row(key));
         }
         for &element in self.element_of.values() {
             builder.initial_of(element, Value::FALSE.bits());

@@ -2,7 +2,7 @@
 //!
 //! # Semantics
 //! A `transfer` takes an amount from one account and gives it to another, in one step. No balance is ever negative. A transfer
-//! that the bank refused for that reason has `"outcome":"fail"`. A `read` returns the balances, and may leave some accounts out.
+//! that the bank refused for that reason has `"outcome":"fail"`. A `read` returns the balances. An account that it omits is empty.
 //! The header's initial value (or `--initial`) gives the initial balance of each account, by name.
 //!
 //! # Unknown results
@@ -84,9 +84,11 @@ fn decode(decoder: &Decoder<'_>, op: OpId) -> Decoded {
             Some(Datum::Map(pairs)) => pairs.into_iter().map(held).collect::<Option<Table>>(),
             _ => None,
         };
-        let all = all.ok_or_else(|| {
+        let listed = all.ok_or_else(|| {
             decoder.bad_value(op, seen, "what the accounts hold, those of the initial value")
         })?;
+        let balance = |cell: Value| (cell, get(&listed, cell).unwrap_or(int(0)));
+        let all = (0..).map(int).take(accounts.len()).map(balance).collect();
         return Ok((
             CellsOp::new(Function::Read, Value::ABSENT),
             Some(CellsRet { all: Some(all), ..CellsRet::DONE }),

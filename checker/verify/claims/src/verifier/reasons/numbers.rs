@@ -73,11 +73,7 @@ impl Scene<'_> {
         let balances = bank::balances(self.history, self.op)?;
         let initial =
             accounts.iter().try_fold(0_i64, |sum, one| sum.checked_add(number(Some(one.1.clone()))?))?;
-        Some(
-            balances.len() == accounts.len()
-                && (bank::total(&balances)?, initial) == (found, total)
-                && found != total,
-        )
+        Some((bank::total(&balances)?, initial) == (found, total) && found != total)
     }
 
     pub(super) fn has_overdraft(&self, account: &str, balance: i64) -> Option<bool> {
