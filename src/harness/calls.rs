@@ -7,9 +7,6 @@ use tribunal_checker::engine::{Call, CallCrash, CallRecording, with_recording};
 use tribunal_checker::history::{OperationLevel, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
-/// A call and its version: its position in the order, as the system reports it.
-pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>, Option<i64>);
-
 /// The calls that the clients of a system made, with their results, sorted by start time. Those of a
 /// [`Log`](crate::Log) stay in the order in which they were invoked.
 ///
@@ -42,14 +39,27 @@ impl<S: SequentialSpec> Calls<S> {
         Self { calls, context }
     }
 
-    /// Calls that were recorded by other means, with the versions that the system reported. See [`ok_at`](crate::record::Pending::ok_at).
+    /// Sets the version that the system reported for each call, in the order of the calls. Calls without an entry have none.
+    /// See [`ok_at`](crate::record::Pending::ok_at).
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
+    /// use tribunal::{Check, Log, Model};
+    ///
+    /// let mut log = Log::<Registers<String, u32>>::new();
+    /// let write = log.invoke("ann", RegistersOp::write("x", 1), 0);
+    /// log.ok(write, RegistersRet::Written, 5);
+    /// let read = log.invoke("bob", RegistersOp::read("x"), 5);
+    /// log.ok(read, RegistersRet::read(None), 9);
+    /// let calls = log.finish().with_versions(vec![Some(1), Some(0)]);
+    /// let report = Check::new(Model::Linearizable).calls(&calls, &Registers::new());
+    /// assert_eq!(report.exit_code(), 1, "the read began after the write had ended, in the same tick");
+    /// ```
     #[must_use]
-    pub fn versioned(calls: Vec<Versioned<S>>) -> Self {
-        let mut context = Context::default();
-        context.set_details(
-            calls.iter().map(|(call, version)| (call.start, *version, OperationLevel::default())).collect(),
-        );
-        Self::sorted(calls.into_iter().map(|(call, _)| call).collect(), context)
+    pub fn with_versions(mut self, versions: Vec<Option<i64>>) -> Self {
+        self.context.set_versions(versions);
+        self
     }
 
     /// Gives `work` the calls and their spec without their types.

@@ -24,10 +24,13 @@ impl Context {
     /// Takes the details of calls that will be sorted by their starts.
     pub(super) fn set_details(&mut self, mut details: Vec<Detail>) {
         details.sort_by_rank_of(|&(start, ..)| start);
-        if details.iter().any(|(_, version, _)| version.is_some()) {
-            self.features.versions = details.iter().map(|&(_, version, _)| version).collect();
-        }
+        self.set_versions(details.iter().map(|&(_, version, _)| version).collect());
         self.set_levels(details.iter().map(|&(.., level)| level).collect());
+    }
+
+    pub(super) fn set_versions(&mut self, versions: Vec<Option<i64>>) {
+        let has_any = versions.iter().any(Option::is_some);
+        self.features.versions = if has_any { versions } else { Vec::new() };
     }
 
     pub(super) fn set_levels(&mut self, levels: Vec<OperationLevel>) {
