@@ -1,7 +1,11 @@
 //! What a header says about the whole history, applied when its operations are known.
 
 use crate::json;
-use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, OpId, Value};
+use tribunal_history::history::{Clock, Datum, Function, HistoryBuilder, KeyId, OpId, Value};
+
+/// Fields of the header whose names are free for the lines of operations.
+pub(crate) const TICKS_PER_SECOND: &str = "ticks_per_second";
+pub(crate) const OVERLAP: &str = "overlap";
 
 /// The header of a native or notation history.
 #[derive(Clone, Default, Debug)]
@@ -16,6 +20,10 @@ pub(crate) struct Header {
     pub(crate) guards: Vec<(String, Value)>,
     /// The versions of operations are reported by the system itself.
     pub(crate) versions: bool,
+    /// How integer times count, and the nanoseconds in their unit.
+    pub(crate) ticks: Option<(Clock, i64)>,
+    /// A client may have several calls in flight.
+    pub(crate) has_overlap: bool,
     /// The history is part of a longer one. A value that no operation here wrote existed before.
     pub(crate) is_excerpt: bool,
     /// A Rust test saved the history, so its data type may be one that only the test knows.
@@ -33,6 +41,9 @@ impl Header {
     pub(crate) fn apply(&self, builder: &mut HistoryBuilder) {
         if let Some(spec) = &self.spec {
             builder.set_spec(spec);
+        }
+        if self.has_overlap {
+            builder.allow_overlap();
         }
         if let Some(initial) = self.initial {
             builder.set_initial(initial);

@@ -78,4 +78,4 @@ pub use read::{
 pub use recording::Recording;
 pub use survey::{ReadAs, Shape, Term};
 pub use value::parse_value;
-pub use write::write;
+pub use write::{dropped_fields, write};

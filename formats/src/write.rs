@@ -1,10 +1,21 @@
-//! Writing histories.
+//! Writing histories, and what each format can hold of them.
 
 use crate::error::WriteError;
 use crate::format::Format;
 use crate::{jepsen, native, notation};
 use std::io::Write;
-use tribunal_history::history::{Function, History};
+use tribunal_history::history::{Function, History, HistoryField};
+
+/// What a writer does with a field of a history.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Support {
+    /// Reading the output gives it back, or all that follows from it.
+    Holds,
+    /// It is left out. A caller that needs the same verdicts asks [`dropped_fields`].
+    Drops,
+    /// The operations would mean something else without it.
+    Refuses,
+}
 
 /// Writes one history.
 ///
@@ -20,40 +31,48 @@ pub fn write(history: &History, format: Format, out: &mut dyn Write) -> Result<(
     }
 }
 
+/// The fields of a history that [`write`](write()) leaves out in this format.
+pub fn dropped_fields(history: &History, format: Format) -> Vec<HistoryField> {
+    fields_with(Support::Drops, &timed_for(history, format), format).collect()
+}
+
+fn fields_with(wanted: Support, history: &History, format: Format) -> impl Iterator<Item = HistoryField> {
+    let support = move |field| match format {
+        Format::Notation => notation::support(field),
+        Format::JepsenEdn => jepsen::support(field, history),
+        _ => native::support(field),
+    };
+    HistoryField::ALL.iter().copied().filter(move |&field| support(field) == wanted && field.is_in(history))
+}
+
+/// Only a list of events has both an order and times. Other formats get the times, if these give the same order.
+fn timed_for(history: &History, format: Format) -> History {
+    let needs_times = format != Format::JepsenEdn && history.is_ordered_by_clock();
+    if needs_times { history.by_clock() } else { history.clone() }
+}
+
 fn write_as(history: &History, format: Format, out: &mut dyn Write) -> Result<(), WriteError> {
-    let has_stamps = history.has_vector_clocks() || history.has_timestamps();
-    if history.is_protocol() || has_stamps && matches!(format, Format::Notation | Format::JepsenEdn) {
-        let why = if has_stamps {
-            "only jsonl holds vector clocks and timestamps"
-        } else {
-            "it is the log of a protocol"
-        };
-        return Err(WriteError::Inexpressible { format: format.name(), why: why.into() });
+    let inexpressible = |why: String| Err(WriteError::Inexpressible { format: format.name(), why });
+    if history.is_protocol() {
+        return inexpressible("it is the log of a protocol".into());
     }
     if history.is_picture() {
         return Err(WriteError::Versions);
     }
+    if !format.can_write() {
+        return Err(WriteError::ReadOnly(format.name()));
+    }
+    if format != Format::Native && history.has(Function::Call) {
+        return inexpressible("the operations of its data type are written as jsonl only".into());
+    }
+
+    let history = &timed_for(history, format);
+    if let Some(field) = fields_with(Support::Refuses, history, format).next() {
+        return inexpressible(format!("it has {}", field.words()));
+    }
     match format {
-        Format::Native => native::write(history, out),
-        Format::Notation | Format::JepsenEdn if history.has(Function::Call) => {
-            Err(WriteError::Inexpressible {
-                format: format.name(),
-                why: "the operations of its data type are written as jsonl only".into(),
-            })
-        }
-        Format::Notation | Format::JepsenEdn if history.first_impossible().is_some() => {
-            let why = "only jsonl holds the outcome `impossible`".into();
-            Err(WriteError::Inexpressible { format: format.name(), why })
-        }
-        Format::Notation | Format::JepsenEdn if history.has_any_version() => {
-            Err(WriteError::Inexpressible { format: format.name(), why: "only jsonl holds versions".into() })
-        }
-        Format::Notation | Format::JepsenEdn if history.lacks_clients() => Err(WriteError::Inexpressible {
-            format: format.name(),
-            why: "its operations have no clients".into(),
-        }),
         Format::Notation => notation::write(history, out),
         Format::JepsenEdn => jepsen::write(history, out),
-        other => Err(WriteError::ReadOnly(other.name())),
+        _ => native::write(history, out),
     }
 }

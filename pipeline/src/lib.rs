@@ -25,6 +25,8 @@ mod clocked;
 mod conclude;
 pub mod conclusion;
 mod concurrency;
+#[cfg(feature = "formats")]
+mod conversion;
 mod decide;
 mod explain;
 mod justify;

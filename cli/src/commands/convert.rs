@@ -7,13 +7,15 @@ use crate::args::{OutputArgs, ReadArgs, format_parser};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
 use crate::inputs::{self, Input};
-use crate::report::{Exit, Note};
+use crate::report::Exit;
 use clap::Args;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::advice::Message;
+use tribunal_checker::limits::Limits;
 use tribunal_formats::{Format, Recording, WriteError, write};
+use tribunal_pipeline::{Case, Pipeline, Question};
 
 // The arguments of `convert`.
 #[derive(Args, Debug)]
@@ -56,8 +58,8 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     let progress = (!output.terminal).then_some(progress);
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;
     let (mut complaints, mut any, mut failed) = (Vec::new(), false, None);
-    let mut warnings = Vec::new();
-    let options = args.read.reader().options();
+    let pipeline = Pipeline { reader: args.read.reader(), ..Pipeline::new(Question::Models(Vec::new())) };
+    let options = pipeline.reader.options();
     let remarks = inputs::read(&inputs, stdin, &options, &mut |recording| {
         let recording = match recording {
             Ok(recording) => recording,
@@ -67,10 +69,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
             }
         };
         let name = recording.name.clone();
-        // The fields that these are about are not written.
-        let unused = recording.notes.iter().map(Note::from).filter(Note::is_warning);
-        warnings.extend(unused.map(|warning| format!("{name}: {}", warning.message())));
-        let converted = caught(|| convert(recording, args, several, &mut output));
+        let converted = caught(|| convert(recording, &pipeline, args, several, &mut output));
         match converted.unwrap_or_else(|fault| Err(Trouble::Input(format!("{name}: {fault}").into()))) {
             Ok(()) => any = true,
             Err(Trouble::Input(message)) => complaints.push(message),
@@ -96,7 +95,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         let path = args.output.output.as_ref();
         complaints.extend(path.map(|path| format!("{} was not written", path.display()).into()));
     }
-    for remark in warnings.iter().chain(&remarks) {
+    for remark in &remarks {
         console.warn(remark);
     }
     for complaint in complaints {
@@ -107,7 +106,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
 
 /// Why a history was not written.
 enum Trouble {
-    /// It could not be read.
+    /// It could not be read, or would lose evidence.
     Input(Message),
     /// The format has no form for it.
     Format(WriteError),
@@ -127,14 +126,20 @@ impl From<WriteError> for Trouble {
 /// Writes one history. With several inputs, each history is named after its input, because their own names may clash.
 fn convert(
     recording: Recording,
+    pipeline: &Pipeline,
     args: &ConvertArgs,
     several: bool,
     output: &mut Output<'_>,
 ) -> Result<(), Trouble> {
-    let Recording { name, history, .. } = recording;
-    let history = args.read.reader().adapt(history.map_err(|error| Trouble::Input(error.placed_message()))?);
-    let history = if several { history.with_name(&name) } else { history };
+    let Recording { name, history, notes, .. } = recording;
+    let history = pipeline.reader.adapt(history.map_err(|error| Trouble::Input(error.placed_message()))?);
     let format = args.output.history_format(args.format);
+    let case = Case { name: &name, history: &history, notes: &notes, supervisor: &Limits::default() };
+    if let Some(loss) = pipeline.loss_in(format, case) {
+        return Err(Trouble::Input(loss.after(format!("{name}: "))));
+    }
+
+    let history = if several { history.with_name(&name) } else { history };
     if format == Format::Native {
         return Ok(write(&history, format, output)?);
     }

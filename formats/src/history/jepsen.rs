@@ -25,7 +25,7 @@ mod write;
 
 pub(crate) use mapper::{Mapper, Rules};
 pub(crate) use stream::fault;
-pub(crate) use write::write;
+pub(crate) use write::{support, write};
 
 use crate::error::FormatError;
 use crate::input::Input;

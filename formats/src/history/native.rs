@@ -25,7 +25,7 @@ pub(crate) use pieces::read;
 pub(crate) use row::{Cell, Scanned};
 pub(crate) use rows::Rows;
 pub use writer::native_order;
-pub(crate) use writer::write;
+pub(crate) use writer::{support, write};
 
 use crate::error::{ErrorKind, FormatError};
 use crate::input::{Input, Line, LineEnd, is_gap};

@@ -24,7 +24,7 @@ mod values;
 mod waiting;
 mod writer;
 
-pub(crate) use writer::write;
+pub(crate) use writer::{support, write};
 
 use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Input;

@@ -1,6 +1,7 @@
 //! Every entry point and every format gives the same answer.
 
 mod bounds;
+mod conversions;
 mod entry_points;
 mod formats;
 mod histories;

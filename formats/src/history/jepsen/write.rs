@@ -8,11 +8,36 @@ mod order;
 use crate::edn::{self, Lexer};
 use crate::error::WriteError;
 use crate::format::Format;
+use crate::write::Support;
 use order::{Mark, marks};
 use std::io::{self, Write};
+use tribunal_history::history::units::SECOND;
 use tribunal_history::history::{
-    Datum, Event, EventKind, Function, History, KeyId, LockId, MicroOp, OpId, OperationLevel, Outcome, Value,
+    Datum, Event, EventKind, Function, History, HistoryField, LockId, MicroOp, OpId, OperationLevel, Outcome,
+    Value,
 };
+
+pub(crate) fn support(field: HistoryField, history: &History) -> Support {
+    use HistoryField::*;
+    match field {
+        // Times are written in nanoseconds, as Jepsen's are.
+        EventTimes | CountsEvents | TimeNotation | TimeUnit | Results | Levels | Deletes | Drains
+        | Annotations | SessionOrder => Support::Holds,
+        // These are the nodes that the clients of the run were connected to.
+        Replicas if history.is_of_run() => Support::Drops,
+        Name | Spec | CustomType | RunSettings | Sources | Retries | Resolution | MadeUp | Skew | Lanes
+        | Excerpt | Doubts | Original | Protocol | LineNumbers | Hints | SettledVersions | CutOff => {
+            Support::Drops
+        }
+        // They say nothing without the versions, which are refused.
+        SparseVersions | SupposedVersions => Support::Holds,
+        InitialOf if history.initial_values().all(|(_, value)| value == Value::NULL) => Support::Holds,
+        NoClients | Store | Offsets | Stream | Initial | InitialOf | Guards | VersionOrders | Replicas
+        | LogicalTimes | Deadlines | LeaseEnds | Versions | Impossibilities | Crashes | ReplicaLogs => {
+            Support::Refuses
+        }
+    }
+}
 
 /// Writes a history.
 ///
@@ -23,7 +48,7 @@ pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteE
     let keyed = is_keyed(history).map_err(inexpressible)?;
     let marks = marks(history).map_err(inexpressible)?;
     let mut remarks = history.events().iter().peekable();
-    let mut writer = Writer { history, keyed, index: 0, out };
+    let mut writer = Writer { history, keyed, ticks_per_second: history.ticks_per_second(), index: 0, out };
     for (time, mark) in marks {
         while let Some(remark) = remarks.next_if(|remark| stands_before(remark, time, mark)) {
             writer.remark(remark)?;
@@ -41,7 +66,6 @@ fn inexpressible(why: impl Into<String>) -> WriteError {
 
 /// Fails if the history has something that events cannot express.
 fn check(history: &History) -> Result<(), String> {
-    let keys = || (0..history.key_count()).map(KeyId::from_index);
     let mut processes =
         history.ops().map(|op| history.values().get(history.process_name(history.process(op))));
     let nameless = |name: &Option<Datum>| match name {
@@ -51,14 +75,8 @@ fn check(history: &History) -> Result<(), String> {
     };
     let why = if !history.is_timed() && !history.is_empty() {
         "it has no times, and the order of events would be made up"
-    } else if history.replica_count() > 0 && !history.is_of_run() || !history.logs().is_empty() {
-        "it names replicas"
-    } else if history.default_initial() != Value::NULL
-        || keys().any(|key| history.initial(key) != Value::NULL)
-    {
-        "it names initial values other than null (give them with the option `initial` instead)"
-    } else if history.ops().any(|op| history.until(op).is_some() || history.permits(op).is_some()) {
-        "it has leases, or numbers of permits"
+    } else if history.ops().any(|op| history.permits(op).is_some()) {
+        "it has numbers of permits"
     } else if history
         .ops()
         .any(|op| history.function(op) == Function::Expire && history.micro(op).value.is_known())
@@ -66,10 +84,6 @@ fn check(history: &History) -> Result<(), String> {
         "it has leases"
     } else if history.ops().any(|op| history.function(op) == Function::Keys) {
         "it lists keys, which stand in no list of events whose values have keys"
-    } else if keys().any(|key| history.guard(key).is_some()) {
-        "it names the locks that guard its keys"
-    } else if history.events().iter().any(|event| !matches!(event.kind, EventKind::Annotation(_))) {
-        "it has crashes"
     } else if processes.any(|name| nameless(&name)) {
         "a process is neither an integer nor a name other than nemesis"
     } else {
@@ -112,6 +126,7 @@ fn stands_before(remark: &Event, time: i64, mark: Mark) -> bool {
 struct Writer<'a> {
     history: &'a History,
     keyed: bool,
+    ticks_per_second: Option<i64>,
     /// The number of events so far.
     index: u64,
     out: &'a mut dyn Write,
@@ -144,7 +159,13 @@ impl Writer<'_> {
         }
         self.out.write_all(b", :process ")?;
         self.datum(history.process_name(history.process(op)))?;
-        write!(self.out, ", :time {time}, :index {}}}", self.index - 1)
+        if !history.counts_events() {
+            let ticks = i128::from(history.shown(time));
+            let nanoseconds =
+                ticks * i128::from(SECOND) / i128::from(self.ticks_per_second.unwrap_or(SECOND));
+            write!(self.out, ", :time {nanoseconds}")?;
+        }
+        write!(self.out, ", :index {}}}", self.index - 1)
     }
 
     /// Writes the field `:value`; a result that was not recorded has none.

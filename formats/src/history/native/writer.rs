@@ -1,14 +1,29 @@
 //! Writes a history as JSON Lines.
 
 use crate::error::WriteError;
+use crate::header::{OVERLAP, TICKS_PER_SECOND};
+use crate::write::Support;
 use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{
-    Datum, Event, EventKind, Function, History, LogLine, MicroOp, NEVER, OpId, OperationLevel, Outcome,
-    Value, mention,
+    Datum, Event, EventKind, Function, History, HistoryField, LogLine, MicroOp, NEVER, OpId, OperationLevel,
+    Outcome, Value, mention,
 };
 use tribunal_history::spec::SpecKind;
+
+pub(crate) fn support(field: HistoryField) -> Support {
+    use HistoryField::*;
+    match field {
+        Name | Spec | RunSettings | CountsEvents | TimeNotation | TimeUnit | Lanes | NoClients | Excerpt
+        | SparseVersions | Initial | InitialOf | Guards | VersionOrders | Replicas | LogicalTimes | Hints
+        | Results | Deadlines | LeaseEnds | Levels | Versions | Impossibilities | Deletes | Drains
+        | Crashes | Annotations | ReplicaLogs | SessionOrder => Support::Holds,
+        CustomType | Sources | Retries | EventTimes | Resolution | MadeUp | Skew | SupposedVersions
+        | Doubts | Original | Protocol | LineNumbers | SettledVersions | CutOff => Support::Drops,
+        Store | Offsets | Stream => Support::Refuses,
+    }
+}
 
 /// Writes a history: its name, a header, its operations, and events and logs at their original positions.
 pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteError> {
@@ -67,6 +82,20 @@ fn header(history: &History, text: &mut String) {
     }
     if let Some(spec) = history.declared_spec() {
         _ = write!(text, ",\"spec\":{}", Datum::text(spec));
+    }
+    if history.counts_events() || history.has_clock() {
+        _ = write!(text, ",\"{TICKS_PER_SECOND}\":0");
+    } else if let Some(ticks) =
+        history.ticks_per_second().filter(|_| history.is_timed() && !history.is_of_run())
+    {
+        _ = write!(text, ",\"{TICKS_PER_SECOND}\":{ticks}");
+    }
+    // The name of a lane begins with that of its client. Vector clocks already say how the lanes are ordered.
+    if !history.lanes().is_empty() && !history.has_vector_clocks() {
+        _ = write!(text, ",\"{OVERLAP}\":true");
+    }
+    if history.is_excerpt() {
+        text.push_str(",\"excerpt\":true");
     }
     if history.default_initial() != Value::NULL {
         member(history, text, "initial", history.default_initial());

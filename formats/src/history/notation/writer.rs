@@ -8,16 +8,34 @@ use super::names::NAMES;
 use super::values::spells_nil;
 use super::{name, tokens};
 use crate::error::WriteError;
+use crate::write::Support;
 use rustc_hash::FxHashSet;
 use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_history::history::{
-    Datum, Event, EventKind, Function, History, KeyId, MicroOp, NEVER, OpId, OperationLevel, Outcome,
+    Datum, Event, EventKind, Function, History, HistoryField, KeyId, MicroOp, NEVER, OpId, Outcome,
     ProcessId, Value, mention,
 };
 
 /// Instants after this column are written as intervals, because longer lines are unreadable.
 const WIDEST: i64 = 400;
+
+pub(crate) fn support(field: HistoryField) -> Support {
+    use HistoryField::*;
+    match field {
+        Name | Spec | Initial | InitialOf | Guards | Results | Deletes | Drains | Crashes | SessionOrder => {
+            Support::Holds
+        }
+        // They say nothing without the versions, which are refused.
+        SparseVersions | SupposedVersions => Support::Holds,
+        // Annotations become comments.
+        CustomType | RunSettings | Sources | Retries | EventTimes | CountsEvents | TimeNotation
+        | TimeUnit | Resolution | MadeUp | Skew | Lanes | Excerpt | Doubts | Original | Protocol
+        | LineNumbers | Hints | SettledVersions | CutOff | Annotations => Support::Drops,
+        NoClients | Store | Offsets | Stream | VersionOrders | Replicas | LogicalTimes | Deadlines
+        | LeaseEnds | Levels | Versions | Impossibilities | ReplicaLogs => Support::Refuses,
+    }
+}
 
 /// Writes a history; its operations are numbered anew, process by process.
 pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteError> {
@@ -85,9 +103,6 @@ fn header(history: &History, text: &mut String) -> Result<(), WriteError> {
     }
     if !history.is_timed() && !history.is_empty() {
         text.push_str("untimed\n");
-    }
-    if !history.logs().is_empty() || history.replica_count() > 0 {
-        return Err(inexpressible("it records replicas"));
     }
     for event in history.events() {
         match (&event.kind, event.time) {
@@ -272,10 +287,7 @@ fn operation(history: &History, op: OpId) -> Result<String, WriteError> {
         [_] => {}
         _ => return Err(refusal(history, op, &format!("is a {function} without its values"))),
     }
-    if history.level(op) != OperationLevel::Linearizable {
-        return Err(refusal(history, op, "has a level"));
-    }
-    if history.until(op).is_some() || function.is_sync() && micro.value.is_known() {
+    if function.is_sync() && micro.value.is_known() {
         return Err(refusal(history, op, "has a lease"));
     }
     if history.returned(op).is_known() {

@@ -4,9 +4,9 @@ use super::super::parts::process;
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Style};
 use crate::error::FormatError;
-use crate::header::Header;
+use crate::header::{Header, OVERLAP, TICKS_PER_SECOND};
 use crate::json::Token;
-use tribunal_history::history::{Datum, EventKind, OpId, Value};
+use tribunal_history::history::{Datum, EventKind, OpId, Value, units};
 use tribunal_history::spec::SpecKind;
 
 impl Draft<'_> {
@@ -108,8 +108,29 @@ impl Draft<'_> {
         header.is_of_rust_test = left.clone().any(|name| name == "rust");
         header.is_typed = header.is_of_rust_test && left.clone().any(|name| name == "typed");
         let is_undefined = header.is_typed && header.spec.as_deref() == Some(SpecKind::Custom.name());
-        if let Some(&(_, run)) = row.left.iter().find(|&&(name, _)| found.called.name(name) == "run") {
-            run.datum().into_iter().for_each(|run| self.builder.set_run(run));
+        let field =
+            |wanted: &str| row.left.iter().find(|field| found.called.name(field.0) == wanted)?.1.datum().ok();
+        if let Some(run) = field("run") {
+            self.builder.set_run(run);
+        }
+        let wrong = |value: Datum, expected: &str| {
+            FormatError::new(self.source.name, row.line, 0, value.to_string(), expected)
+        };
+        match field(TICKS_PER_SECOND) {
+            None | Some(Datum::Null) => {}
+            Some(Datum::Int(0)) => self.builder.set_counts_events(),
+            Some(Datum::Int(ticks)) if let Some(ticks) = units::of_ticks(ticks) => header.ticks = Some(ticks),
+            Some(other) => return Err(wrong(other, "a power of ten or 0 for `ticks_per_second`")),
+        }
+        match field(OVERLAP) {
+            None | Some(Datum::Null | Datum::Bool(false)) => {}
+            Some(overlap) if self.followed.is_some() => {
+                return Err(
+                    wrong(overlap, "no `overlap` in a stream").help("it needs the whole history: run check")
+                );
+            }
+            Some(Datum::Bool(true)) => header.has_overlap = true,
+            Some(other) => return Err(wrong(other, "true or false for `overlap`")),
         }
         header.is_of_run = self.builder.is_of_run();
         self.header = Some(header);
@@ -118,7 +139,8 @@ impl Draft<'_> {
         }
 
         // These say how the history was recorded.
-        left.filter(|&name| !["run", "rust", "typed", "test", "violation", "levels"].contains(&name))
+        let known = ["run", "rust", "typed", "test", "violation", "levels", TICKS_PER_SECOND, OVERLAP];
+        left.filter(|name| !known.contains(name))
             .try_for_each(|name| self.ledger.column(&self.source, name, 1))
     }
 

@@ -13,7 +13,7 @@ use tribunal_history::advice::{Message, Setting, say};
 
 use crate::{absent, numerals, order, usage};
 use std::sync::atomic::Ordering;
-use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
+use tribunal_history::history::{Clock, Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 
 impl Draft<'_> {
@@ -128,8 +128,22 @@ impl Draft<'_> {
     /// Puts the events in order, and makes the history.
     fn build(&mut self, mapping: &Mapping) -> Result<History, FormatError> {
         let mut builder = std::mem::take(&mut self.builder);
-        builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
-        builder.set_time_unit(self.stated_unit(mapping));
+        let mut clock = self.converted.map_or(self.unit.clock(), |converted| converted.clock);
+        let mut unit = self.stated_unit(mapping);
+        // As with every field of the header, a mapping has the last word.
+        if let Some(ticks) =
+            self.header.as_ref().and_then(|header| header.ticks).filter(|_| mapping.units.start.is_none())
+        {
+            if clock != Clock::Integers || unit.is_some_and(|unit| ticks != (clock, unit)) {
+                let expected =
+                    "integer times without another unit, because the header has `ticks_per_second`";
+                return Err(FormatError::new(self.source.name, 0, 0, "other times", expected));
+            }
+            clock = ticks.0;
+            unit = Some(ticks.1);
+        }
+        builder.set_clock(clock);
+        builder.set_time_unit(unit);
         let widened_by = self.resolutions.widen(&mut builder, mapping.overlap);
         builder.set_widened_by(widened_by.or_else(|| self.converted?.widened_by));
 

@@ -185,9 +185,9 @@ fn frame(records: &[Record], options: &ReadOptions) -> Recording {
     read.expect("it cannot fail").0.remove(0)
 }
 
-/// All that a history says, without the lines on which it stood.
+/// All that a history says, without the lines on which it stood, and whether its times only count events.
 pub(super) fn content(history: &History) -> String {
     let mut text = Vec::new();
     tribunal_formats::write(history, Format::Native, &mut text).expect("any history can be written");
-    String::from_utf8(text).expect("text")
+    String::from_utf8(text).expect("text").replacen(",\"ticks_per_second\":0", "", 1)
 }
