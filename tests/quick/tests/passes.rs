@@ -1,10 +1,12 @@
 //! A pass says whether it could have failed, and a warning can fail a job.
 
+mod banks;
 mod bounds;
 mod few_values;
 mod harnesses;
 mod jobs;
 mod mutation;
+mod spoilt;
 mod store;
 
 use crate::support::{Ran, objects, run_in};
