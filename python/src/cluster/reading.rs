@@ -185,17 +185,13 @@ impl PartHistory {
     }
 
     /// The history of each of those keys.
-    fn by_key(&self, py: Python<'_>, spec: &str, model: &str, settings: &Settings) -> PyResult<Histories> {
+    fn by_key(&self, py: Python<'_>, spec: &str) -> PyResult<Histories> {
         let history = self.recording.history.as_ref().map_err(|error| raised(py, error))?;
-        // A subset has no clock beside the order of its events.
-        let needs_clock = split::measures_time(one_model(py, model)?, &settings.0.reader());
-        let history = if needs_clock { history.by_clock() } else { history.clone() };
-
         let recordings = py.detach(|| {
-            for_each_key(&history, spec, |ops| Recording {
+            for_each_key(history, spec, |ops| Recording {
                 name: self.recording.name.clone(),
                 format: Format::Table,
-                history: Ok(history.subset(ops, &[]).with_spec(spec)),
+                history: Ok(history.stamped_subset(ops, &[]).with_spec(spec)),
                 notes: Vec::new(),
             })
         });

@@ -55,7 +55,7 @@ fn member(record: Record, result: &CheckResult, history: Option<&History>, certi
     let shown = history.zip(explanation);
     let part = shown.filter(|(_, explanation)| explanation.complete).and_then(|(history, explanation)| {
         let mut lines = Vec::new();
-        let part = history.subset(&explanation.operations, &[]);
+        let part = history.stamped_subset(&explanation.operations, &[]);
         // The whole history may show the data type while the part does not.
         let spec = result.spec.filter(|&spec| infer(&part) != Ok(spec));
         let part = spec.map_or(part.clone(), |spec| part.with_spec(spec.name()));

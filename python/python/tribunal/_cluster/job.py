@@ -190,7 +190,7 @@ class Job:
 
         results = [result] * len(keys)
         if result.verdict != "consistent" and len(keys) > 1:
-            results = self._ask(options, history.by_key(result.spec, self.model, options.settings))
+            results = self._ask(options, history.by_key(result.spec))
             if gravest(one.verdict for one in results) != result.verdict:
                 return whole
         return [_Group(row, True, operations, one) for (row, operations), one in zip(keys, results)]

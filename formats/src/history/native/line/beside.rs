@@ -114,7 +114,7 @@ impl Draft<'_> {
             self.builder.set_run(run);
         }
         let wrong = |value: Datum, expected: &str| {
-            FormatError::new(self.source.name, row.line, 0, value.to_string(), expected)
+            FormatError::new(self.source.name, row.line, 0, &value.to_string(), expected.to_owned())
         };
         match field(TICKS_PER_SECOND) {
             None | Some(Datum::Null) => {}
