@@ -30,7 +30,7 @@ pub(crate) fn converge(history: &History) -> Option<bool> {
 
         let certain = appends.filter(|op| op.is_answered());
         let repeats = |op: &&Op| {
-            (&op.process, &op.key) == (&read.process, &read.key)
+            (&op.process, &op.replica, &op.key) == (&read.process, &read.replica, &read.key)
                 && history.machines.has_waited(read.end, op.start)
         };
         if reads[at + 1..].iter().any(repeats)

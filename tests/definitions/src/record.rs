@@ -37,6 +37,8 @@ pub enum Level {
 pub struct Op {
     /// The calling process.
     pub process: String,
+    /// The replica that served it.
+    pub replica: Option<String>,
     /// The function.
     pub f: String,
     /// The object: a key, or a lock.
@@ -216,6 +218,7 @@ impl Op {
         let end = number("end").filter(|_| outcome == Outcome::Ok);
         Self {
             process: text("process").expect("a process"),
+            replica: text("replica"),
             f: line["f"].as_str().expect("a function").to_owned(),
             key: text("key").or(text("lock")).unwrap_or_default(),
             value: line.get("value").cloned(),

@@ -5,9 +5,9 @@
 //! changes were lost? Which disappeared and came back, and for how long?
 //!
 //! # Definition
-//! An operation observes something (an element of a set, the sum of a counter). A process's last observation of it is *final* if
-//! it began `settle` after all operations that certainly changed it had ended. Final observations must show what the changes
-//! demand: see [`set`], [`list`], [`counter`] and [`written`]. And no observation may show a change that had not begun by then.
+//! An operation observes something (an element of a set, the sum of a counter). A process's last observation of it at a replica
+//! is *final* if it began `settle` after all operations that certainly changed it had ended. Final observations must show what the
+//! changes demand: see [`set`], [`list`], [`counter`] and [`written`]. And no observation may show a change that had not begun by then.
 //!
 //! Every rule is about single observations, so there is nothing to search.
 
@@ -18,7 +18,7 @@ mod written;
 
 use crate::engine::judgement::{CheckError, Judgement, Missing};
 use crate::evidence::{OneStep, Refutation, Witness};
-use crate::history::{Function, History, OpId, Outcome, ProcessId};
+use crate::history::{Function, History, OpId, Outcome, ProcessId, ReplicaId};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::sort;
@@ -145,11 +145,18 @@ fn by_key(history: &History, spec: SpecKind) -> Vec<Vec<OpId>> {
     keys
 }
 
-/// The reads of one key that were answered: process by process, and the last of each first.
-type Looks = [(ProcessId, OpId)];
+/// A process at one replica. A read says nothing about the other replicas, so each observer has its own final reads.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Observer {
+    process: ProcessId,
+    replica: Option<ReplicaId>,
+}
+
+/// The reads of one key that were answered: observer by observer, and the last of each first.
+type Looks = [(Observer, OpId)];
 
 /// The [`Looks`] of each key.
-fn looks_by_key(history: &History) -> Vec<Vec<(ProcessId, OpId)>> {
+fn looks_by_key(history: &History) -> Vec<Vec<(Observer, OpId)>> {
     let mut keys = vec![Vec::new(); history.key_count()];
     for process in (0..history.process_count()).map(ProcessId::from_index) {
         for &op in history.program_order(process).iter().rev() {
@@ -157,14 +164,17 @@ fn looks_by_key(history: &History) -> Vec<Vec<(ProcessId, OpId)>> {
                 && history.outcome(op) == Outcome::Ok
                 && let Some(key) = history.micro(op).key()
             {
-                keys[key.index()].push((process, op));
+                keys[key.index()].push((Observer { process, replica: history.replica(op) }, op));
             }
         }
+    }
+    if history.replica_count() > 0 {
+        keys.iter_mut().for_each(|looks| looks.sort_by_key(|&(observer, _)| observer));
     }
     keys
 }
 
-fn by_process(looks: &Looks) -> impl Iterator<Item = &Looks> {
+fn by_observer(looks: &Looks) -> impl Iterator<Item = &Looks> {
     looks.chunk_by(|a, b| a.0 == b.0)
 }
 

@@ -1,9 +1,9 @@
 //! eventual: once the writes to a key have ended, every process reads the same value of it.
 //!
 //! Problem: every read must return a written value or the initial one. For each key the *final reads* must return the same value,
-//! and a written one if there was a write. A final read is a process's last read of the key, if it started after every write to
-//! the key had ended, plus the settle time. A process whose last read has no recorded result has no final read, because that read
-//! may have returned anything.
+//! and a written one if there was a write. A final read is a process's last read of the key at a replica, if it started after every
+//! write to the key had ended, plus the settle time. A last read without a recorded result is not final, because it may have
+//! returned anything.
 //!
 //! ```text
 //! W(x)1  ├──┤
@@ -171,7 +171,7 @@ fn is_unanswered(history: &History, op: OpId) -> bool {
         && !history.micro(op).value.is_known()
 }
 
-/// The last read of each key by each process, if it is final and was answered.
+/// The last read of each key by each process at each replica, if it is final and was answered.
 fn final_reads(history: &History, possible: &[OpId], settled: &[Settled]) -> Vec<OpId> {
     let is_late = |op: OpId| match history.micro(op).key().map(|key| settled[key.index()]) {
         Some(Settled::NoWrite) => true,
@@ -188,7 +188,8 @@ fn final_reads(history: &History, possible: &[OpId], settled: &[Settled]) -> Vec
     // Whatever follows a late read in its process is late, too.
     let mut last = FxHashMap::default();
     for op in late {
-        let other = last.entry((history.process(op), history.micro(op).key())).or_insert(op);
+        let other =
+            last.entry((history.process(op), history.replica(op), history.micro(op).key())).or_insert(op);
         *other = std::cmp::max_by_key(*other, op, |&op| history.program_rank(op));
     }
     let mut found = Vec::from_iter(last.into_values().filter(|&op| !is_unanswered(history, op)));

@@ -2,10 +2,10 @@
 //!
 //! A read needs every write of its value to its key, as in all models. It needs the writes that may have happened at any time,
 //! because with them there are no final reads. It needs the write that ended last, so that no other read becomes final. And it
-//! needs its process's later reads of the key, with or without a recorded result, so that it does not become the last.
+//! needs its process's later reads of the key at its replica, with or without a recorded result, so that it does not become the last.
 
 use super::registers;
-use crate::history::{Function, KeyId, OpId, ProcessId};
+use crate::history::{Function, KeyId, OpId};
 use crate::minimise::needs::Draft;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
@@ -20,7 +20,7 @@ pub(crate) fn needs(draft: &mut Draft<'_>) {
     let reads = |op: OpId| matches!(history.function(op), Function::Read | Function::Cas);
     let mut last: FxHashMap<KeyId, (i64, u32)> = FxHashMap::default();
     let mut doubtful: FxHashMap<KeyId, Vec<u32>> = FxHashMap::default();
-    let mut by_process: FxHashMap<(ProcessId, KeyId), Vec<Place>> = FxHashMap::default();
+    let mut by_observer: FxHashMap<_, Vec<Place>> = FxHashMap::default();
     for (node, op) in draft.nodes() {
         let Some(key) = history.micro(op).key() else { continue };
         if history.function(op) != Function::Read {
@@ -33,10 +33,10 @@ pub(crate) fn needs(draft: &mut Draft<'_>) {
         }
         if reads(op) {
             let place = (history.start(op), history.end(op), op, node);
-            by_process.entry((history.process(op), key)).or_default().push(place);
+            by_observer.entry((history.process(op), history.replica(op), key)).or_default().push(place);
         }
     }
-    for ((_, key), mut reads) in by_process {
+    for ((.., key), mut reads) in by_observer {
         reads.sort_by_rank();
         for pair in reads.windows(2) {
             draft.needs(pair[0].3, pair[1].3);

@@ -1,5 +1,5 @@
-//! **eventual**: reads are of written values or NIL; and for each key, the *final reads* (each process's last read of it,
-//! provided it started after every write to the key had ended, plus the settle time) all return the same value, which is
+//! **eventual**: reads are of written values or NIL; and for each key, the *final reads* (each process's last read of it at each
+//! replica, provided it started after every write to the key had ended, plus the settle time) all return the same value, which is
 //! a written one if there was a write. A final read whose result was not recorded may have returned anything. No final
 //! read: consistent, but vacuous.
 //!
@@ -55,19 +55,24 @@ fn final_reads(world: &World<'_>, key: KeyId, settle: i64) -> Vec<usize> {
     let mut found = Vec::new();
     for process in world.processes() {
         let reads = world.those(|op| op.process == process && op.key == key && op.reads.is_some());
-        let last = reads.iter().copied().find(|&read| !reads.iter().any(|&other| world.program(read, other)));
+        let replica = |read: usize| history.replica(world.ops[read].id);
+        let is_repeated = |read: usize| {
+            reads.iter().any(|&other| world.program(read, other) && replica(read) == replica(other))
+        };
+        let last = reads.iter().copied().filter(|&read| !is_repeated(read));
         found.extend(last.filter(|&read| settled(&world.ops[read]) && !unanswered_follows(world, read)));
     }
     found
 }
 
-/// Whether the process reads the key once more, without a recorded result. Such reads are not among the operations.
+/// Whether the process reads the key at that replica once more, without a recorded result. Such reads are not among the operations.
 fn unanswered_follows(world: &World<'_>, read: usize) -> bool {
     let (history, read) = (world.history, world.ops[read]);
     history.ops().any(|op| {
         history.function(op) == Function::Read
             && history.outcome(op) == Outcome::Ok
             && history.micro(op).key() == Some(read.key)
+            && history.replica(op) == history.replica(read.id)
             && !history.micro(op).value.is_known()
             && program(history, read.id, op)
     })

@@ -48,7 +48,7 @@ impl Run {
         })
     }
 
-    /// Each read returns a written value or the initial one. The last reads of all processes agree, if they began after all
+    /// Each read returns a written value or the initial one. The last reads of all processes at all replicas agree, if they began after all
     /// writes to the key had ended.
     pub(super) fn eventual(&self, history: &History) -> bool {
         self.sources(&|_, _| true) && self.keys().iter().all(|key| self.is_settled(history, key))
@@ -61,6 +61,7 @@ impl Run {
             // A read whose result was not recorded may have returned anything.
             let repeats = |(number, op): (usize, &Op)| {
                 (&*op.key, &op.process, &*op.f) == (key, &own.process, "read")
+                    && op.replica == history.ops[own.place.2].replica
                     && op.is_answered()
                     && own.place < (op.start, op.awaited_until(), number)
                     && history.machines.has_waited(own.place.1, op.start)

@@ -119,3 +119,22 @@ fn lists_converge_by_the_definition_as_operations_and_as_transactions() {
         }
     });
 }
+
+#[test]
+fn clients_that_change_replicas_converge_by_the_definition() {
+    (0..cases::<u64>(40, 400)).into_par_iter().for_each(|seed| {
+        let random = &mut Random(seed << 8 | 1);
+        let lists = Replicas { spec: "append-list", ..Replicas::any(random, 9) }.history(random);
+        for history in [lists, registers(random)] {
+            let mut lines = objects(&history);
+            for (step, line) in lines.iter_mut().enumerate().skip(1) {
+                line["start"] = json!(10 * step);
+                line["end"] = json!(10 * step + 5);
+                line["replica"] = json!(random.below(2));
+            }
+            let history = &text(&lines);
+            let is_pass = results(history, "eventual")[0]["verdict"] == "consistent";
+            assert_eq!(is_pass, holds(history, "eventual"), "{history}");
+        }
+    });
+}

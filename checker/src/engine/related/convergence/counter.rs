@@ -10,7 +10,7 @@
 //! # Complexity
 //! O(n log n), plus the number of sums that increments of unknown outcome can make. That is small if they add the same amounts.
 
-use super::{Broken, Found, Halt, Looks, by_key, by_process, looks_by_key};
+use super::{Broken, Found, Halt, Looks, by_key, by_observer, looks_by_key};
 use crate::evidence::OneStep;
 use crate::history::{History, OpId, Outcome};
 use crate::limits::{Meter, Stop};
@@ -85,7 +85,7 @@ impl One<'_> {
         let total = self.changes.iter().filter(|change| certain(change.0)).fold(self.initial, sum);
         // Indexed by the number of increments of unknown outcome that had begun.
         let mut sums: BTreeMap<usize, Vec<i128>> = BTreeMap::new();
-        for read in by_process(self.looks).map(|looks| looks[0].1) {
+        for read in by_observer(self.looks).map(|looks| looks[0].1) {
             let Ok(at) = self.reads.binary_search_by_key(&read, |read| read.0) else { continue };
             if ended.is_some_and(|ended| ended >= i128::from(history.start(read))) {
                 continue;

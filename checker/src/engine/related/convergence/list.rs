@@ -9,7 +9,7 @@
 //! # Complexity
 //! Linear in the lists that were read. Final reads that differ are compared in pairs.
 
-use super::{Broken, Found, Halt, by_process, looks_by_key};
+use super::{Broken, Found, Halt, by_observer, looks_by_key};
 use crate::evidence::OneStep;
 use crate::history::History;
 use crate::limits::Meter;
@@ -32,7 +32,7 @@ pub(super) fn judge(
         let settled =
             certain.iter().map(|append| i128::from(history.end(append.op)) + i128::from(settle)).max();
 
-        let last = by_process(&looks).filter_map(|looks| Some(&events[events.read_of(looks[0].1)?]));
+        let last = by_observer(&looks).filter_map(|looks| Some(&events[events.read_of(looks[0].1)?]));
         let mut distinct: Vec<&Event> = Vec::new();
         for read in last.filter(|read| settled < Some(history.start(read.op).into())) {
             found.finals.push(read.op);

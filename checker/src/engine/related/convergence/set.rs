@@ -18,10 +18,10 @@
 //! Linear in the lists that were read, and in the elements for each process. Finding missing elements takes one bit for each
 //! element and read.
 
-use super::{Broken, Found, Halt, Looks, by_key, by_process, looks_by_key};
+use super::{Broken, Found, Halt, Looks, Observer, by_key, by_observer, looks_by_key};
 use crate::engine::judgement::Missing;
 use crate::evidence::OneStep;
-use crate::history::{Function, History, KeyId, OpId, Outcome, ProcessId};
+use crate::history::{Function, History, KeyId, OpId, Outcome};
 use crate::limits::Meter;
 use crate::sort;
 use crate::spec::{Decoder, Element, Object, RecordedSpec, Set, SpecKind};
@@ -42,19 +42,19 @@ struct Changes {
     begun: Option<i64>,
 }
 
-/// Each process's last observations: of single elements, and of the whole set before them.
+/// Each observer's last observations: of single elements, and of the whole set before them.
 #[derive(Default)]
 struct Last<'a> {
-    asked: FxHashMap<Element, Vec<(ProcessId, OpId)>>,
-    whole: Vec<(ProcessId, OpId, FxHashSet<&'a Element>)>,
+    asked: FxHashMap<Element, Vec<(Observer, OpId)>>,
+    whole: Vec<(Observer, OpId, FxHashSet<&'a Element>)>,
 }
 
 impl Last<'_> {
-    /// Each process's last observation of an element: the operation, and whether the element was there.
+    /// Each observer's last observation of an element: the operation, and whether the element was there.
     fn of(&self, history: &History, element: &Element) -> impl Iterator<Item = (OpId, bool)> {
         let asked = self.asked.get(element).map_or(&[][..], Vec::as_slice);
-        let own = |process: ProcessId| asked.iter().any(|&(other, _)| other == process);
-        let whole = self.whole.iter().filter(move |(process, ..)| !own(*process));
+        let own = |observer: Observer| asked.iter().any(|&(other, _)| other == observer);
+        let whole = self.whole.iter().filter(move |(observer, ..)| !own(*observer));
         let answered = asked.iter().filter_map(|&(_, op)| Some((op, history.answer(op)?)));
         answered.chain(whole.map(|(_, op, shown)| (*op, shown.contains(element))))
     }
@@ -199,22 +199,22 @@ impl One<'_> {
         Ok(())
     }
 
-    /// What each process saw last.
+    /// What each observer saw last.
     fn last(&self) -> Last<'_> {
         let history = self.history;
         let mut last = Last::default();
-        for looks in by_process(self.looks) {
+        for looks in by_observer(self.looks) {
             let mut seen = FxHashSet::default();
-            for &(process, op) in looks {
+            for &(observer, op) in looks {
                 if history.function(op) == Function::Read {
                     if let Ok(at) = self.reads.binary_search_by_key(&op, |read| read.0) {
-                        last.whole.push((process, op, self.reads[at].1.iter().collect()));
+                        last.whole.push((observer, op, self.reads[at].1.iter().collect()));
                     }
                     break;
                 }
                 let element = Element::Value(history.micro(op).value);
                 if seen.insert(element.clone()) {
-                    last.asked.entry(element).or_default().push((process, op));
+                    last.asked.entry(element).or_default().push((observer, op));
                 }
             }
         }

@@ -28,7 +28,7 @@
 //! # Complexity
 //! O(n log n), and linear in the lists that were read.
 
-use super::{Broken, Found, Halt, Looks, by_key, by_process, looks_by_key};
+use super::{Broken, Found, Halt, Looks, by_key, by_observer, looks_by_key};
 use crate::engine::judgement::Missing;
 use crate::evidence::OneStep;
 use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
@@ -150,7 +150,7 @@ impl<'a> One<'a> {
         let settled = self.writes.iter().map(|&(_, op)| history.end(op)).max();
         let settled = settled.map(|ended| i128::from(ended) + i128::from(settle));
         let mut agreed: Option<&Shown> = None;
-        for last in by_process(self.looks).map(|looks| looks[0].1) {
+        for last in by_observer(self.looks).map(|looks| looks[0].1) {
             let Ok(at) = self.reads.binary_search_by_key(&last, |read| read.0) else { continue };
             if settled.is_some_and(|settled| settled >= i128::from(history.start(last))) {
                 continue;

@@ -137,12 +137,14 @@ impl Verifier<'_> {
         )
     }
 
-    /// Whether an observation of an element is the last of its process, and began after all changes had settled.
+    /// Whether an observation of an element is the last of its process at its replica, and began after all changes had settled.
     fn is_final(&self, read: OpId, element: &Datum) -> bool {
         let history = &*self.history;
         self.beside(read).all(|op| match history.function(op) {
             Function::Read | Function::Contains => {
-                !self.in_program_order(read, op) || !self.looks_for(op, element)
+                let is_repetition =
+                    self.in_program_order(read, op) && history.replica(op) == history.replica(read);
+                !is_repetition || !self.looks_for(op, element)
             }
             _ => {
                 history.end(op).saturating_add(self.options.settle) < history.start(read)

@@ -1,5 +1,6 @@
 //! **eventual** for sets, lists and counters: the rules are about single observations, so they are applied again, by the definition.
 
+use super::finals::must_be_listed;
 use super::{Verification, VerifyError};
 use crate::evidence::{Certificate, Refutation, Witness};
 use crate::history::{History, OpId};
@@ -28,7 +29,8 @@ pub(super) fn check(
             let finals: Vec<OpId> = observed.finals.into_iter().collect();
             let mut listed = listed.clone();
             listed.sort_unstable();
-            if listed != finals {
+            let are_final = listed.iter().all(|read| finals.binary_search(read).is_ok());
+            if !are_final || (must_be_listed(history) && listed != finals) {
                 return refuted(format!("the final reads are {finals:?}"));
             }
             Ok(Verification::Verified)

@@ -1,7 +1,7 @@
 //! **eventual** for sets and counters: checks every observation against the changes, one rule after the other.
 //!
-//! A process's last observation of an element (a read of the whole set, or whether it contains the element), or of a sum, is final if it
-//! began when all changes of it that certainly happened had ended, plus the settle time. An observation whose result was not
+//! A process's last observation of an element (a read of the whole set, or whether it contains the element), or of a sum, at a replica is
+//! final if it began when all changes of it that certainly happened had ended, plus the settle time. An observation whose result was not
 //! recorded may have shown anything.
 //!
 //! **Sets.** No element is seen twice in a list, or before an add of it began. A final observation shows an element that nothing
@@ -19,7 +19,7 @@
 
 use super::{Observed, lists, written};
 use crate::evidence::OneStep;
-use crate::history::{Datum, Function, History, KeyId, OpId, Outcome, ProcessId};
+use crate::history::{Datum, Function, History, KeyId, OpId, Outcome, ProcessId, ReplicaId};
 use crate::spec::replicated::{Events, Unfit};
 use crate::spec::{
     Counter, CounterOp, CounterRet, Decoder, Object, RecordedSpec, Set, SpecError, SpecKind, kept,
@@ -142,7 +142,7 @@ fn set(history: &History, key: KeyId, ops: &[OpId], settle: i64, observed: &mut 
     }
 }
 
-/// The last observations of a set by one process.
+/// The last observations of a set by one process at one replica.
 #[derive(Default)]
 struct Looks {
     /// The last read of the whole, with what it showed.
@@ -162,17 +162,17 @@ impl Looks {
     }
 }
 
-fn last_looks(history: &History, ops: &[OpId]) -> BTreeMap<ProcessId, Looks> {
+fn last_looks(history: &History, ops: &[OpId]) -> BTreeMap<(ProcessId, Option<ReplicaId>), Looks> {
     let looks = |op: &&OpId| {
         matches!(history.function(**op), Function::Read | Function::Contains)
             && history.outcome(**op) == Outcome::Ok
     };
-    let mut all: BTreeMap<ProcessId, Looks> = BTreeMap::new();
+    let mut all: BTreeMap<_, Looks> = BTreeMap::new();
     let mut order: Vec<OpId> = ops.iter().filter(looks).copied().collect();
     // Each process's operations in program order. The order between processes does not matter.
     order.sort_by_key(|&op| (history.start(op), history.end(op), op));
     for op in order {
-        let of_process = all.entry(history.process(op)).or_default();
+        let of_process = all.entry((history.process(op), history.replica(op))).or_default();
         if history.function(op) == Function::Read {
             let items = shown(history, op).map(|items| items.into_iter().collect());
             *of_process = Looks { whole: Some((op, items)), single: BTreeMap::new() };
@@ -214,9 +214,10 @@ fn counter(
         doubtful.extend(doubtful.iter().map(|other| other + amount).collect::<Vec<i128>>());
     }
     let ended = increments.iter().filter(certain).map(|&(op, _)| history.end(op)).max();
-    let mut last: BTreeMap<ProcessId, OpId> = BTreeMap::new();
+    let observer = |read: OpId| (history.process(read), history.replica(read));
+    let mut last = BTreeMap::new();
     for &(read, _) in &reads {
-        let latest = last.entry(history.process(read)).or_insert(read);
+        let latest = last.entry(observer(read)).or_insert(read);
         let place = |op: OpId| (history.start(op), history.end(op), op);
         if place(*latest) < place(read) {
             *latest = read;
@@ -228,7 +229,7 @@ fn counter(
         if !(ranges[begun].0..=ranges[begun].1).contains(&seen) {
             observed.broken.push((OneStep::ThinAir, read));
         }
-        let is_last = last.get(&history.process(read)) == Some(&read);
+        let is_last = last.get(&observer(read)) == Some(&read);
         let settled = ended
             .is_none_or(|ended| i128::from(ended) + i128::from(settle) < i128::from(history.start(read)));
         if is_last && settled {

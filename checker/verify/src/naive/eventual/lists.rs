@@ -60,13 +60,13 @@ pub(super) fn observe(history: &History, events: &Events, settle: i64) -> Observ
     observed
 }
 
-/// The last read of each key by each process, even if its result was not recorded.
+/// The last read of each key by each process at each replica, even if its result was not recorded.
 fn last_reads(history: &History) -> BTreeSet<OpId> {
     let processes = (0..history.process_count()).map(ProcessId::from_index);
     let mut last = BTreeMap::new();
     for &op in processes.flat_map(|process| history.program_order(process)) {
         if history.function(op) == Function::Read && history.outcome(op) == Outcome::Ok {
-            last.insert((history.process(op), history.micro(op).key()), op);
+            last.insert((history.process(op), history.replica(op), history.micro(op).key()), op);
         }
     }
     last.into_values().collect()

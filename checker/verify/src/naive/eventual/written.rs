@@ -11,7 +11,7 @@
 use super::Observed;
 use crate::bits::has;
 use crate::evidence::OneStep;
-use crate::history::{Function, History, KeyId, NEVER, OpId, Outcome, ProcessId, Value};
+use crate::history::{Function, History, KeyId, NEVER, OpId, Outcome, Value};
 use crate::spec::{SpecKind, kept, values_shown};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,10 +41,10 @@ impl<'a> Register<'a> {
                 _ => Some(values_shown(history, value)?.into_iter().collect()),
             }
         };
-        let mut last: BTreeMap<ProcessId, OpId> = BTreeMap::new();
+        let mut last = BTreeMap::new();
         for &op in &looks {
             let place = |op: OpId| (history.start(op), history.end(op), op);
-            let latest = last.entry(history.process(op)).or_insert(op);
+            let latest = last.entry((history.process(op), history.replica(op))).or_insert(op);
             if place(*latest) < place(op) {
                 *latest = op;
             }
