@@ -11,7 +11,7 @@
 //!
 //! The writes are [guessed](matching). If the guess is violated, the few operations that show it are checked with every choice and
 //! with [stand-ins](crate::problem::versions::parts). If they fail with all, the history is violated. Otherwise the guess is
-//! repaired there. When no repair is left, all choices for the whole history are tried.
+//! repaired there. If that fails, a read gets a [twin](twins) of its write. When no repair is left, all choices for the whole history are tried.
 //!
 //! # Complexity
 //! That of the model with unique values, once for each repair. The last step is exponential in the number of slots.
@@ -34,6 +34,7 @@ use crate::model::versions::order_writes;
 use crate::problem::holds::Holds;
 use crate::problem::versions::parts::VersionedParts;
 use crate::problem::versions::slots::Slots;
+use crate::problem::versions::twins::{self, Twin};
 use crate::problem::versions::{self, VersionIndex};
 use enumeration::Enumeration;
 use matching::{Matching, Style};
@@ -65,7 +66,7 @@ pub(super) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<F
     }
 
     let search = Search::new(table, scope, index, meter);
-    if !slots.all.is_empty()
+    if (!slots.all.is_empty() || index.may_tie)
         && let Some(finding) = try_ask("supposed-versions", || search.guess(slots))?
     {
         return Ok(finding);
@@ -120,7 +121,9 @@ impl<'a> Search<'a> {
         let (mut last, mut has_tried_named_reads) = (None, false);
         for &(style, is_repaired) in Style::plan(self.scope.model, slots) {
             let mut matching = Matching::new(slots, style);
+            let mut twins = Vec::new();
             while let Some(supposed) = matching.choices().and_then(|choices| slots.supposing(choices)) {
+                let supposed = twins::supposing(supposed, &twins);
                 self.meter.spend(supposed.len())?;
                 let suspects = match self.check(&supposed, self.scope, self.meter)? {
                     Ok(finding) => return Ok(Some(finding)),
@@ -138,13 +141,34 @@ impl<'a> Search<'a> {
                         return Ok(Some(finding));
                     }
                 }
-                if !is_repaired || !matching.avoid(&suspects) {
-                    last = Some((matching, supposed));
-                    break;
+                if is_repaired && matching.avoid(&suspects) {
+                    continue;
                 }
+                if is_repaired && let Some(twin) = self.helpful_twin(&supposed, &suspects)? {
+                    twins.push(twin);
+                    continue;
+                }
+                last = Some((matching, supposed));
+                break;
             }
         }
         last.map_or(Ok(None), |(matching, supposed)| self.look_elsewhere(&matching, supposed))
+    }
+
+    /// A twin with which one of the suspected reads is no longer part of the first violation.
+    fn helpful_twin(&self, supposed: &History, suspects: &[OpId]) -> Result<Option<Twin>, Stop> {
+        if !self.index.may_tie {
+            return Ok(None);
+        }
+        let scope = Scope { witness: false, ..self.scope };
+        for twin in twins::of(supposed, scope.model, suspects) {
+            self.meter.spend(supposed.len())?;
+            match self.check(&twins::supposing(supposed.clone(), &[twin]), scope, self.meter)? {
+                Err(suspects) if suspects.contains(&twin.read) => {}
+                _ => return Ok(Some(twin)),
+            }
+        }
+        Ok(None)
     }
 
     /// Looks for a violation that holds with any choice, and leaves out the reads of each one that does not.
@@ -165,7 +189,7 @@ impl<'a> Search<'a> {
         Ok(None)
     }
 
-    /// Tries every choice for the slots. Returns a witness, or the operations that the violations name.
+    /// Tries every choice for the slots, with every set of twins. Returns a witness, or the operations that the violations name.
     ///
     /// # Errors
     /// [`Stop::Budget`] after the `most` choices.
@@ -179,10 +203,24 @@ impl<'a> Search<'a> {
         let mut suspects: FxHashSet<OpId> = slots.all.iter().map(|slot| slot.read).collect();
         let mut choices = Enumeration::new(slots);
         while let Some(supposed) = choices.next(meter)? {
-            most = most.checked_sub(1).ok_or(Stop::Budget)?;
-            match self.check(&supposed, scope, meter)? {
-                Ok(finding) => return Ok(Ok(finding)),
-                Err(more) => suspects.extend(more),
+            let mut all_twins = Vec::new();
+            if self.index.may_tie || slots.index.may_tie {
+                all_twins = twins::of(&supposed, scope.model, &Vec::from_iter(supposed.ops()));
+            }
+            // Each entry has a history, and the twins that may still be added to it.
+            let mut open = vec![(supposed, &all_twins[..])];
+            while let Some((supposed, later)) = open.pop() {
+                most = most.checked_sub(1).ok_or(Stop::Budget)?;
+                match self.check(&supposed, scope, meter)? {
+                    Ok(finding) => return Ok(Ok(finding)),
+                    Err(more) => suspects.extend(more),
+                }
+                for (at, twin) in later.iter().enumerate().rev() {
+                    if supposed.version(twin.write).is_none() {
+                        meter.spend(supposed.len())?;
+                        open.push((twins::supposing(supposed.clone(), &[*twin]), &later[at + 1..]));
+                    }
+                }
             }
         }
         Ok(Err(suspects.into_iter().collect()))
@@ -253,7 +291,27 @@ impl<'a> Search<'a> {
                 Err(_) => Attempt::Over,
             }
         });
-        self.parts.with_sources(&part)
+        self.with_sources(part)
+    }
+
+    /// A violated part with a source for each read, so that it makes sense to a reader, and so that it is still violated with
+    /// its stand-ins.
+    ///
+    /// An added source frees the stand-in of its read for other reads, which the omitted write could not serve. Those writes are
+    /// then added too.
+    fn with_sources(&self, part: Vec<OpId>) -> Vec<OpId> {
+        let mut grown = self.parts.with_sources(&part);
+        while grown.len() > part.len() && self.is_violated(&grown) == Ok(false) {
+            let omitted = self.parts.missing(&grown);
+            if omitted.is_empty() {
+                break;
+            }
+            grown = self.closed([grown, omitted].concat());
+            if grown.len() > ENUMERABLE {
+                return part;
+            }
+        }
+        grown
     }
 
     fn closed(&self, operations: Vec<OpId>) -> Vec<OpId> {

@@ -4,15 +4,16 @@
 //! A refusal obliges no later operation, because the store may have evaluated it at another replica. But there must be a write
 //! with another value than the expected one, or such an initial value, that it could have seen. It cannot see the later writes of
 //! its process, nor what was overwritten by a write that it must see. Only program order, reads that name their writes, and locks
-//! in real time say what it must see.
+//! in real time say what it must see. If the refusal has a version, that same write must also fit the version.
 //!
 //! # Algorithm
 //! The operations are sorted so that all these orders lead forward. A write can only be overwritten by one between it and the
 //! refusal. So nearly every refusal is explained by the last write before it, or by a later one. For the others, the past is
-//! searched back to the first write of the key.
+//! searched back to the write that the version names, and if that is overwritten, to the first write of the key.
 
 use super::reads_from::{NONE, UNKNOWN, sources_of_operations};
 use super::versions::VersionIndex;
+use super::versions::index::VersionedWrite;
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, KeyId, LockId, MicroOp, OpId, Outcome, ProcessId};
 use crate::limits::{Meter, Stop};
@@ -45,19 +46,25 @@ pub(crate) fn first_wrong(
         if versions::name_sources(history, model) { Some(VersionIndex::new(history, model)) } else { None };
     let past = Past::new(history, duties, index.as_ref());
     for refusal in refusals {
-        let missed = match &index {
-            Some(index) if let Some(latest) = past.contradicting_version(refusal, index) => Some(latest),
-            _ if past.is_plainly_explained(refusal) => None,
-            _ => {
-                meter.check()?;
-                past.overwriting(refusal)
-            }
-        };
-        if let Some(with) = missed {
+        if past.is_plainly_explained(refusal) {
+            continue;
+        }
+        meter.check()?;
+        if let Some(with) = past.overwriting(refusal) {
             return Ok(Some(Refutation::OneStep { kind: OneStep::Refused, read: refusal, with }));
         }
     }
     Ok(None)
+}
+
+/// The writes to its key that a refusal must see, and those that they rule out.
+struct Obligation {
+    seen: FxHashSet<OpId>,
+    /// The writes that lead to those, or that its process has left behind.
+    overwritten: FxHashSet<OpId>,
+    /// Among `seen`: the greatest version, and the last write of each process.
+    greatest: Option<i64>,
+    last_of_process: FxHashMap<ProcessId, OpId>,
 }
 
 /// A place in the search of a past.
@@ -74,6 +81,8 @@ enum Visit {
 struct Past<'h> {
     history: &'h History,
     duties: Duties,
+    /// `None` if the model does not use versions.
+    index: Option<&'h VersionIndex<'h>>,
     /// By operation: its source, its predecessor in program order, and the previous access of its process to its key that wrote
     /// or named a write.
     sources: Vec<u32>,
@@ -92,11 +101,12 @@ struct Past<'h> {
 }
 
 impl<'h> Past<'h> {
-    fn new(history: &'h History, duties: Duties, index: Option<&VersionIndex<'_>>) -> Self {
+    fn new(history: &'h History, duties: Duties, index: Option<&'h VersionIndex<'h>>) -> Self {
         let len = history.len();
         let mut past = Self {
             history,
             duties,
+            index,
             sources: sources_of_operations(history, index),
             previous: vec![NONE; len],
             last_access: vec![NONE; len],
@@ -189,38 +199,46 @@ impl<'h> Past<'h> {
             && history.program_rank(first) < history.program_rank(second)
     }
 
+    /// The version of a refusal, if the model uses it.
+    fn reported(&self, refusal: OpId) -> Option<i64> {
+        self.index.and(self.history.version(refusal))
+    }
+
+    /// The successful writes that have the greatest version up to that of a refusal.
+    fn named_writes(&self, refusal: OpId) -> &[VersionedWrite] {
+        let Some((index, version)) = self.index.zip(self.reported(refusal)) else { return &[] };
+        let writes = index.certain(self.key(refusal));
+        let writes = &writes[..writes.partition_point(|write| write.version <= version)];
+        let latest = writes.last().map(|write| write.version);
+        &writes[writes.partition_point(|write| Some(write.version) < latest)..]
+    }
+
     /// Whether a write would explain a refusal, unless it was overwritten.
     fn would_explain(&self, write: OpId, refusal: OpId) -> bool {
         let history = self.history;
+        let fits_version = || match history.version(write).zip(self.reported(refusal)) {
+            Some((own, reported)) => {
+                own <= reported && self.named_writes(refusal).iter().all(|named| named.version <= own)
+            }
+            None => true,
+        };
         history.effect(write).left != Some(history.micro(refusal).value)
             && !self.is_own_and_before(refusal, write)
+            && fits_version()
     }
 
-    /// The write of the version that a refusal reports, if it has the expected value and nothing else can have that version.
-    fn contradicting_version(&self, refusal: OpId, index: &VersionIndex<'_>) -> Option<Vec<OpId>> {
-        let history = self.history;
-        let (version, key) = (history.version(refusal)?, self.key(refusal));
-        let expected = history.micro(refusal).value;
-        let latest = index.latest(key, version);
-        let since = latest.map(|write| write.version);
-        let certain = index.certain(key);
-        let tied = certain[certain.partition_point(|write| Some(write.version) < since)..].iter();
-        if tied.take_while(|write| Some(write.version) == since).any(|write| write.value != Some(expected))
-            || latest.is_none() && history.initial(key) != expected
-        {
-            return None;
-        }
+    /// Whether the initial value would explain a refusal that had to see no write.
+    fn would_initial_explain(&self, refusal: OpId) -> bool {
+        let has_left_it =
+            self.has_seen_change[refusal.index()] && self.duties.steps.contains(Guarantees::MONOTONIC_READS);
+        self.history.initial(self.key(refusal)) != self.history.micro(refusal).value
+            && self.named_writes(refusal).is_empty()
+            && !has_left_it
+    }
 
-        let may_be_latest = |&write: &u32| {
-            let effect = history.effect(OpId(write));
-            let fits = |own: i64| !effect.certain && since <= Some(own) && own <= version;
-            effect.left != Some(expected) && history.version(OpId(write)).is_none_or(fits)
-        };
-        if self.writes.of(key.0).iter().any(may_be_latest) {
-            None
-        } else {
-            Some(Vec::from_iter(latest.map(|write| OpId(write.op))))
-        }
+    /// The greatest version that a write can have if it explains a refusal.
+    fn version_at_most(&self, write: OpId, refusal: OpId) -> Option<i64> {
+        self.history.version(write).or(self.reported(refusal)).filter(|_| self.duties.is_ordered_by_versions)
     }
 
     /// Whether the ranks alone show a write that the refusal can have seen.
@@ -232,14 +250,13 @@ impl<'h> Past<'h> {
         }
         let before = writes.partition_point(|&write| rank(write) < rank(refusal.0));
         let Some(last) = before.checked_sub(1) else {
-            let has_other_initial = self.history.initial(key) != self.history.micro(refusal).value;
-            return has_other_initial && !self.has_seen_change[refusal.index()];
+            return self.would_initial_explain(refusal);
         };
 
         let greatest = self.greatest[self.writes.range(key.0).start + last];
         let explains = |&write: &u32| {
             self.would_explain(OpId(write), refusal)
-                && self.version(OpId(write)).is_none_or(|own| Some(own) >= greatest)
+                && self.version_at_most(OpId(write), refusal).is_none_or(|own| Some(own) >= greatest)
         };
         let own = self.last_access[refusal.index()];
         let is_after_own =
@@ -253,15 +270,56 @@ impl<'h> Past<'h> {
         if self.history.effect(access).left.is_some() { access.0 } else { self.sources[access.index()] }
     }
 
-    /// The latest writes that a refusal had to see, if they leave it nothing else to see than the expected value.
+    /// The writes that leave a refusal nothing else to see than the expected value, if there are such.
     fn overwriting(&self, refusal: OpId) -> Option<Vec<OpId>> {
-        let (history, key) = (self.history, self.key(refusal));
-        let seen = self.search(key, self.as_reader(refusal));
-        let mut overwritten =
-            self.search(key, seen.iter().flat_map(|&write| self.with_write(write.0)).collect());
+        let named = self.named_writes(refusal).iter().map(|write| OpId(write.op));
+        let is_visible = |write: OpId| {
+            let obligation = self.obligation(refusal, self.first_rank_to_overwrite(write));
+            !self.is_overwritten(write, refusal, &obligation)
+        };
+        if named.clone().any(|write| self.would_explain(write, refusal) && is_visible(write)) {
+            return None;
+        }
+
+        let writes = self.writes.of(self.key(refusal).0);
+        let obligation =
+            self.obligation(refusal, writes.first().map_or(NONE, |&write| self.rank[write as usize]));
+        let is_left = |write: &OpId| !self.is_overwritten(*write, refusal, &obligation);
+        let mut candidates =
+            writes.iter().map(|&write| OpId(write)).filter(|&write| self.would_explain(write, refusal));
+        let may_see_initial = obligation.seen.is_empty() && self.would_initial_explain(refusal);
+        if may_see_initial || candidates.any(|write| is_left(&write)) {
+            return None;
+        }
+
+        // The version is reason enough if it names a write of the expected value.
+        let expected = Some(self.history.micro(refusal).value);
+        if let Some(write) = named.clone().next()
+            && named.clone().all(|write| self.history.effect(write).left == expected)
+        {
+            return Some(vec![write]);
+        }
+        Some(sort::sorted(obligation.seen.iter().copied().filter(is_left), |op| op))
+    }
+
+    /// The least rank among a write and all operations through which it can be overwritten.
+    fn first_rank_to_overwrite(&self, write: OpId) -> u32 {
+        let key = self.key(write).0;
+        let greatest = &self.greatest[self.writes.range(key)];
+        let first_newer = greatest.partition_point(|&greatest| greatest <= self.version(write));
+        let of_newer = self.writes.of(key).get(first_newer).map_or(NONE, |&newer| self.rank[newer as usize]);
+        self.rank[write.index()].min(of_newer)
+    }
+
+    /// What a refusal must see among the writes from the rank `floor` on.
+    fn obligation(&self, refusal: OpId, floor: u32) -> Obligation {
+        let history = self.history;
+        let search = |open: Vec<Visit>| self.search(self.key(refusal), floor, open);
+        let seen = search(self.as_reader(refusal));
+        let mut overwritten = search(seen.iter().flat_map(|&write| self.with_write(write.0)).collect());
         let own = self.last_access[refusal.index()];
         if self.duties.keeps_order_seen && own != NONE {
-            let mut earlier = self.search(key, self.as_reader(OpId(own)));
+            let mut earlier = search(self.as_reader(OpId(own)));
             earlier.remove(&OpId(self.held_after(OpId(own))));
             overwritten.extend(earlier);
         }
@@ -272,24 +330,14 @@ impl<'h> Past<'h> {
             let last = last_of_process.entry(history.process(write)).or_insert(write);
             *last = std::cmp::max_by_key(*last, write, |&op| history.program_rank(op));
         }
-        let is_overwritten = |write: OpId| {
-            overwritten.contains(&write)
-                || self.version(write).is_some_and(|own| Some(own) < greatest)
-                || last_of_process
-                    .get(&history.process(write))
-                    .is_some_and(|&last| self.is_own_and_before(write, last))
-        };
+        Obligation { seen, overwritten, greatest, last_of_process }
+    }
 
-        let has_seen_change =
-            self.has_seen_change[refusal.index()] && self.duties.steps.contains(Guarantees::MONOTONIC_READS);
-        let may_see_initial =
-            seen.is_empty() && !has_seen_change && history.initial(key) != history.micro(refusal).value;
-        let mut writes = self.writes.of(key.0).iter().map(|&write| OpId(write));
-        if may_see_initial || writes.any(|write| self.would_explain(write, refusal) && !is_overwritten(write))
-        {
-            return None;
-        }
-        Some(sort::sorted(seen.into_iter().filter(|&write| !is_overwritten(write)), |op| op))
+    fn is_overwritten(&self, write: OpId, refusal: OpId, obligation: &Obligation) -> bool {
+        let last_of_writer = obligation.last_of_process.get(&self.history.process(write));
+        obligation.overwritten.contains(&write)
+            || self.version_at_most(write, refusal).is_some_and(|own| Some(own) < obligation.greatest)
+            || last_of_writer.is_some_and(|&last| self.is_own_and_before(write, last))
     }
 
     /// Where the search for what a read must see begins.
@@ -315,10 +363,9 @@ impl<'h> Past<'h> {
         steps.into_iter().filter(|step| self.duties.steps.contains(step.0)).map(|step| step.1)
     }
 
-    /// The writes to a key that these visits lead to.
-    fn search(&self, key: KeyId, mut open: Vec<Visit>) -> FxHashSet<OpId> {
+    /// The writes to a key that these visits lead to, without passing below the rank `floor`.
+    fn search(&self, key: KeyId, floor: u32, mut open: Vec<Visit>) -> FxHashSet<OpId> {
         let history = self.history;
-        let floor = self.writes.of(key.0).first().map_or(NONE, |&write| self.rank[write as usize]);
         let (mut visited, mut found) = (FxHashSet::default(), FxHashSet::default());
         // For each lock, how many of its releases have been visited.
         let mut handed: FxHashMap<Option<LockId>, usize> = FxHashMap::default();

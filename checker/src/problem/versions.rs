@@ -3,12 +3,13 @@
 //! If every successful operation has a version, the versions [settle](History::settled) the order before any search. Otherwise an
 //! order must agree with what was [counted](super::transitions::counted).
 //!
-//! Without real time, the [index] says which write a read saw, and what it leaves open are [slots].
+//! Without real time, the [index] says which write a read saw, and what it leaves open are [slots] and [twins].
 
 pub(crate) mod index;
 pub(crate) mod linearized;
 pub(crate) mod parts;
 pub(crate) mod slots;
+pub(crate) mod twins;
 
 pub use index::VersionIndex;
 

@@ -1,7 +1,7 @@
 //! Refused cas calls under the models that do not order them: each must have been able to see another value than the expected one.
 //!
 //! # Complexity
-//! One sort of the operations. A refusal that no later write explains takes a search of its past.
+//! One sort of the operations. A refusal that no write near it explains takes a search of its whole past.
 
 use crate::history::{History, KeyId, OpId, Outcome, ProcessId, Value};
 use crate::limits::ask;
@@ -9,6 +9,9 @@ use crate::model::refusals::Duties;
 use crate::model::{Guarantees, Model};
 use crate::versions::SourceRule;
 use rustc_hash::{FxHashMap, FxHashSet};
+
+/// So many writes after a refusal are looked at before those that precede it.
+const NEARBY: usize = 32;
 
 pub(crate) struct Refusals<'h> {
     history: &'h History,
@@ -153,36 +156,22 @@ impl<'h> Refusals<'h> {
         ask();
         let (key, expected) = (self.key(refusal), history.micro(refusal).value);
         let writes = self.writes.get(&key).map_or(&[][..], Vec::as_slice);
-        let is_other = |write: &OpId| history.effect(*write).left != Some(expected);
-        let has_other_initial = history.initial(key) != expected;
+        let fits = |source| self.versions.as_ref().is_none_or(|rule| rule.allows(refusal, source));
+        let is_candidate = |write: &OpId| {
+            history.effect(*write).left != Some(expected)
+                && !self.is_before(refusal, *write)
+                && fits(Some(*write))
+        };
 
-        if let Some(rule) = self.versions.as_ref().filter(|rule| rule.restricts(refusal)) {
-            let near =
-                writes.partition_point(|write| self.depths[write.index()] < self.depths[refusal.index()]);
-            let mut nearest_first =
-                writes[..near].iter().rev().chain(&writes[near..]).copied().filter(is_other);
-            let has_source = has_other_initial && rule.allows(refusal, None)
-                || nearest_first.any(|write| rule.allows(refusal, Some(write)));
-            if !has_source {
-                return true;
-            }
-        }
-
-        let is_own_later = |write: &OpId| self.is_before(refusal, *write);
-        let mut candidates =
-            writes.iter().rev().copied().filter(|write| is_other(write) && !is_own_later(write));
-        // A write can only be overwritten through operations that are deeper than itself, unless a version does that.
-        let latest = candidates.clone().next();
-        let is_ahead = |write: OpId| self.depths[write.index()] > self.depths[refusal.index()];
-        let is_newest =
-            |write: OpId| self.version(write).is_none() || self.is_newer_than_past(write, refusal, writes);
-        if latest.is_some_and(|write| is_ahead(write) && is_newest(write)) {
+        // The likeliest write lies just before the refusal, or after it. It takes only a short search to confirm.
+        let near = writes.partition_point(|write| self.depths[write.index()] < self.depths[refusal.index()]);
+        let after = writes[near..].iter().take(NEARBY).rev();
+        let likeliest = after.chain(writes[..near].iter().rev()).copied().find(is_candidate);
+        if likeliest.is_some_and(|write| self.can_see_any(refusal, &[write], self.floor_of(write, writes))) {
             return false;
         }
 
         let floor = writes.first().map_or(usize::MAX, |write| self.depths[write.index()]);
-        let seen = self.must_see(refusal, floor);
-        let overwritten = self.overwritten(refusal, &seen, floor);
         let has_seen_change = self.has(Guarantees::MONOTONIC_READS)
             && self.earlier(refusal).any(|op| {
                 history
@@ -190,20 +179,34 @@ impl<'h> Refusals<'h> {
                     .found
                     .is_some_and(|found| self.key(op) == key && found != history.initial(key))
             });
-        let greatest = seen.iter().filter_map(|&write| self.version(write)).max();
-        let is_overwritten = |write: OpId| {
-            overwritten.contains(&write)
-                || self.version(write).is_some_and(|own| Some(own) < greatest)
-                || seen.iter().any(|&later| self.is_before(write, later))
-        };
-        !(has_other_initial && seen.is_empty() && !has_seen_change) && candidates.all(is_overwritten)
+        let can_see_initial = history.initial(key) != expected
+            && fits(None)
+            && !has_seen_change
+            && self.must_see(refusal, floor).is_empty();
+        let candidates: Vec<OpId> = writes.iter().copied().filter(is_candidate).collect();
+        !can_see_initial && !self.can_see_any(refusal, &candidates, floor)
     }
 
-    /// Whether no write that is less deep than a refusal has a greater version than this one.
-    fn is_newer_than_past(&self, write: OpId, refusal: OpId, writes: &[OpId]) -> bool {
-        let before =
-            writes.partition_point(|other| self.depths[other.index()] < self.depths[refusal.index()]);
-        before == 0 || self.greatest[&writes[before - 1]] <= self.version(write)
+    /// Whether one of these writes is not overwritten for a refusal, by the operations that are at least as deep as `floor`.
+    fn can_see_any(&self, refusal: OpId, candidates: &[OpId], floor: usize) -> bool {
+        let seen = self.must_see(refusal, floor);
+        let overwritten = self.overwritten(refusal, &seen, floor);
+        let greatest = seen.iter().filter_map(|&write| self.version(write)).max();
+        let is_overwritten = |write: OpId| {
+            // A write without a version cannot be newer than the refusal that saw it.
+            let version = self.version(write).or(self.version(refusal));
+            overwritten.contains(&write)
+                || version.is_some_and(|own| Some(own) < greatest)
+                || seen.iter().any(|&later| self.is_before(write, later))
+        };
+        !candidates.iter().all(|&write| is_overwritten(write))
+    }
+
+    /// A write can only be overwritten through operations that are at least as deep as itself, or as one of the `writes` to its
+    /// key that may have a greater version.
+    fn floor_of(&self, write: OpId, writes: &[OpId]) -> usize {
+        let newer = writes.get(writes.partition_point(|other| self.greatest[other] <= self.version(write)));
+        newer.into_iter().chain([&write]).map(|op| self.depths[op.index()]).min().unwrap_or_default()
     }
 
     fn version(&self, write: OpId) -> Option<i64> {

@@ -1,8 +1,8 @@
 //! What versions say about registers without real time, as the manual defines it.
 //!
 //! - **Source.** A read with a version returns a write of its key that has the greatest version up to its own.
-//! - A write without a version takes the least version of the reads that return it. No successful write, and no other write
-//!   without a version, has both that version and its value. If the version is shared, only reads of exactly that version return it.
+//! - A write without a version takes the least version of the reads that return it. Unless versions
+//!   [may tie](versions::may_tie), no successful write, and no other write without a version, has both that version and its value.
 //! - **Order.** In the models with one order of a key's writes, a write comes before those with greater versions.
 
 use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
@@ -47,20 +47,18 @@ pub(crate) fn check_sources(
     // The values that successful writes, and then all writes with a taken version, have at each version.
     let mut values: BTreeMap<(Option<KeyId>, i64), Vec<Option<Value>>> = BTreeMap::new();
     let succeeded = versions.iter().filter(|(write, _)| history.outcome(**write) == Outcome::Ok);
-    for (&write, &version) in succeeded.filter(|_| !taken.is_empty()) {
+    let must_differ = !taken.is_empty() && !versions::may_tie(history);
+    for (&write, &version) in succeeded.filter(|_| must_differ) {
         values.entry((key(history, write), version)).or_default().push(history.effect(write).left);
     }
     for (write, version) in BTreeMap::from_iter(taken.clone()) {
         let others = values.entry((key(history, write), version)).or_default();
-        if others.contains(&history.effect(write).left) {
+        if must_differ && others.contains(&history.effect(write).left) {
             return Err(format!(
                 "another write has the value of operation {write}, and its version {version}"
             ));
         }
         others.push(history.effect(write).left);
-    }
-    for (read, version, _) in reads().filter(|_| !taken.is_empty()) {
-        values.entry((key(history, read), version)).or_default().push(history.effect(read).found);
     }
 
     versions.extend(&taken);
@@ -72,11 +70,7 @@ pub(crate) fn check_sources(
         let fits = source.map_or(greatest.is_none(), |write| {
             greatest.is_some() && versions.get(&write).copied() == greatest
         });
-        let is_shared =
-            |own: &i64| values[&(key, *own)].iter().any(|&value| value != history.effect(read).found);
-        if !fits
-            || source.and_then(|write| taken.get(&write)).is_some_and(|own| *own < version && is_shared(own))
-        {
+        if !fits {
             return Err(format!(
                 "the source of operation {read} does not have the greatest version up to {version}"
             ));
@@ -90,6 +84,7 @@ pub(crate) struct SourceRule<'h> {
     history: &'h History,
     /// A cas found the write just before its own.
     is_cas_atomic: bool,
+    may_tie: bool,
     /// The key, the version and the value of each successful write that has a version.
     succeeded: BTreeSet<(Option<KeyId>, i64, Option<Value>)>,
 }
@@ -104,7 +99,12 @@ impl<'h> SourceRule<'h> {
             history.ops().filter(|&op| history.effect(op).certain && history.effect(op).left.is_some());
         let succeeded =
             writes.filter_map(|op| Some((key(history, op), history.version(op)?, history.effect(op).left)));
-        Some(Self { history, is_cas_atomic: versions::is_cas_atomic(model), succeeded: succeeded.collect() })
+        Some(Self {
+            history,
+            is_cas_atomic: versions::is_cas_atomic(model),
+            may_tie: versions::may_tie(history),
+            succeeded: succeeded.collect(),
+        })
     }
 
     /// Whether the version of an operation says anything about what it found.
@@ -128,7 +128,11 @@ impl<'h> SourceRule<'h> {
         match source.map(|write| history.version(write)) {
             None => greatest.is_none(),
             Some(Some(own)) => greatest <= Some(own) && own <= version,
-            Some(None) => effect.left.is_some() || !self.succeeded.contains(&(key, version, effect.found)),
+            Some(None) => {
+                effect.left.is_some()
+                    || self.may_tie
+                    || !self.succeeded.contains(&(key, version, effect.found))
+            }
         }
     }
 }

@@ -89,7 +89,7 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
             _ => holds(run),
         };
         if takes_details && history.versions != Versions::None {
-            run.with_versions(orders_versions(model), &is_right)
+            run.with_versions(orders_versions(model), versions::may_tie(history), &is_right)
         } else {
             is_right(&run)
         }

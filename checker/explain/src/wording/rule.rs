@@ -147,7 +147,16 @@ impl Subject<'_> {
                 format!("In the end {saw}, although the key was written")
             }
             OneStep::Diverged if with.is_empty() => format!("In the end {saw}, a value that nobody wrote"),
-            OneStep::Diverged => format!("The last reads do not agree: {}, but {saw}", fact(0)),
+            OneStep::Diverged => {
+                // Only their replicas tell two last reads of one process apart.
+                let at = |op: OpId| match history.replica(op) {
+                    Some(replica) if history.process(read) == history.process(with[0]) => {
+                        format!(" at {}", value(history, history.replica_name(replica), 24))
+                    }
+                    _ => String::new(),
+                };
+                format!("The last reads do not agree: {}{}, but {saw}{}", fact(0), at(with[0]), at(read))
+            }
             OneStep::Lost if with.is_empty() => format!(
                 "In the end {saw}, without an element that was there at first and that nobody removed"
             ),
@@ -162,6 +171,12 @@ impl Subject<'_> {
             }
             OneStep::WrongVersion => {
                 format!("{saw}, but {}, and no write of the value that it found comes between", fact(0))
+            }
+            OneStep::Refused
+                if history.version(read).is_some()
+                    && with.first().is_some_and(|&write| history.version(write) > history.version(read)) =>
+            {
+                format!("{saw}, but should have seen that {}", fact(0))
             }
             OneStep::Refused => {
                 let seen = if with.is_empty() { String::new() } else { format!(": {}", fact(0)) };

@@ -1,7 +1,11 @@
 //! Which models below linearizability use the versions of registers, and for what.
 
 use super::list::Model;
-use crate::history::{Function, History};
+use crate::history::{Function, History, Outcome};
+use rustc_hash::FxHashSet;
+
+/// So many successful writes with different versions show that a store gives no version twice.
+const ENOUGH_WRITES: usize = 50;
 
 /// Whether the version of a read names the write that it saw.
 #[must_use]
@@ -19,6 +23,24 @@ pub fn order_writes(model: Model) -> bool {
 #[must_use]
 pub fn is_cas_atomic(model: Model) -> bool {
     matches!(model, Model::Sequential | Model::Processor | Model::Cache)
+}
+
+/// Whether a write without a version may have the version and the value of another write, as with Lamport clocks.
+///
+/// Each timeout could then excuse a stale read. So a long history allows that only if it shows that versions repeat: on one key,
+/// or on any two keys if they are sparse.
+#[must_use]
+pub fn may_tie(history: &History) -> bool {
+    let mut made = FxHashSet::default();
+    for op in history.ops().filter(|&op| history.outcome(op) == Outcome::Ok) {
+        if let Some(version) = history.version(op).filter(|_| history.effect(op).left.is_some()) {
+            let key = history.micro(op).key().filter(|_| !history.versions_skip());
+            if !made.insert((key, version)) {
+                return true;
+            }
+        }
+    }
+    made.len() < ENOUGH_WRITES
 }
 
 fn takes(history: &History, model: Model) -> bool {

@@ -1,7 +1,10 @@
 //! The writes of registers by their versions: which of them a read with a version may have returned.
 
 use crate::history::{History, KeyId, OpId, Outcome, Value};
-use crate::model::{Model, versions::is_cas_atomic};
+use crate::model::{
+    Model,
+    versions::{is_cas_atomic, may_tie},
+};
 use crate::sort;
 use rustc_hash::FxHashMap;
 use tribunal_base::csr::Csr;
@@ -53,6 +56,8 @@ impl Candidates<'_> {
 pub struct VersionIndex<'h> {
     history: &'h History,
     is_cas_atomic: bool,
+    /// Some write has no version, and [may tie](may_tie) with another one.
+    pub(crate) may_tie: bool,
     /// By key, then by version and value.
     certain: Csr<VersionedWrite>,
     /// By key and value, then by version.
@@ -104,7 +109,8 @@ impl<'h> VersionIndex<'h> {
         }
         doubtful.values_mut().for_each(|writes| sort::by_key(writes, |write| write.version));
         unversioned.values_mut().for_each(|writes| sort::by_key(writes, |write| history.start(write)));
-        Self { history, is_cas_atomic: is_cas_atomic(model), certain, doubtful, unversioned }
+        let may_tie = !unversioned.is_empty() && !history.are_versions_supposed() && may_tie(history);
+        Self { history, is_cas_atomic: is_cas_atomic(model), may_tie, certain, doubtful, unversioned }
     }
 
     /// The writes that an operation may have found, with `None` for the initial value. Nothing if its version does not say.
@@ -161,7 +167,7 @@ impl<'h> VersionIndex<'h> {
                 &doubtful[..doubtful.partition_point(|write| write.version <= version && !is_listed(write))];
         }
         let is_named = greatest == Some(version) && !found.latest.is_empty();
-        if !is_named && (is_cas || !is_supposed) {
+        if (!is_named || self.may_tie) && (is_cas || !is_supposed) {
             found.unversioned = self.unversioned(key, value);
         }
         Some(found)

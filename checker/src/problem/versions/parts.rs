@@ -82,7 +82,7 @@ impl<'h> VersionedParts<'h> {
     }
 
     /// For each stand-in of some closed operations, a write that it stands for.
-    fn missing(&self, closed: &[OpId]) -> Vec<OpId> {
+    pub(crate) fn missing(&self, closed: &[OpId]) -> Vec<OpId> {
         let history = self.history;
         let is_outside = |write: &OpId| closed.binary_search(write).is_err();
         let (mut missing, mut slots, mut taken) = (Vec::new(), FxHashSet::default(), FxHashSet::default());

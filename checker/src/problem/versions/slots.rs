@@ -128,14 +128,11 @@ impl<'h> Slots<'h> {
             return None;
         }
 
-        let is_tie = choices.len() > 1 || recorded == Some(version);
         let mut chosen = if is_new { Vec::new() } else { latest.chosen.clone() };
         for (slot, choice) in self.all[first..].iter().zip(choices) {
             match *choice {
                 Choice::Earlier if self.continues(slot, &latest, recorded) => {}
                 Choice::Earlier => return None,
-                // A tie is only taken on the word of reads that report exactly its version.
-                Choice::Write(write) if is_tie && self.history.version(write).is_none() => {}
                 Choice::Write(_) => chosen.push(slot.value),
             }
         }

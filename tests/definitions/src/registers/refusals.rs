@@ -1,5 +1,6 @@
 //! A refused cas under the models that do not order it: it must have been able to see another value than the expected one.
 
+use super::versions::may_tie;
 use super::{Set, access, closed};
 use crate::record::{History, Op, Outcome, Versions};
 use crate::replicated::GUARANTEES;
@@ -88,7 +89,7 @@ impl Scene<'_> {
         match source.map(|write| self.version(write)) {
             None => greatest.is_none(),
             Some(Some(own)) => greatest <= Some(own) && own <= version,
-            Some(None) => is_cas || !self.all().filter(succeeded).any(names_write),
+            Some(None) => is_cas || may_tie(self.history) || !self.all().filter(succeeded).any(names_write),
         }
     }
 
@@ -131,13 +132,11 @@ impl Scene<'_> {
         let ops = &self.history.ops;
         let (initial, expected) = (self.history.initial(&ops[refusal].key), expected(&ops[refusal]));
         let is_write = |op: usize| self.shares_key(op, refusal) && self.written(op).is_some();
-        let others = || self.all().filter(|&op| is_write(op) && self.written(op) != expected);
-        let has_other_initial = Some(&initial) != expected.as_ref();
-        if !(has_other_initial && self.allows(refusal, None)
-            || others().any(|write| self.allows(refusal, Some(write))))
-        {
-            return false;
-        }
+        let others = || {
+            self.all()
+                .filter(|&op| is_write(op) && self.written(op) != expected && self.allows(refusal, Some(op)))
+        };
+        let has_other_initial = Some(&initial) != expected.as_ref() && self.allows(refusal, None);
 
         let [mr, ryw, mw, wfr] = self.steps();
         let counts = |a: usize, b: usize| {
@@ -179,9 +178,9 @@ impl Scene<'_> {
         }
 
         let is_lower = |a: usize, b: usize| {
-            super::orders_versions(self.model)
-                && self.version(a).is_some()
-                && self.version(a) < self.version(b)
+            // If the refusal saw a write without a version, that write has at most the version of the refusal.
+            let at_most = self.version(a).or(self.version(refusal));
+            super::orders_versions(self.model) && at_most.is_some() && at_most < self.version(b)
         };
         let is_replaced = |write: usize| {
             self.all()

@@ -1,10 +1,27 @@
 //! What versions say about the sources of reads, and about the order of writes.
 
-use super::Run;
+use super::{Run, access};
+use crate::record::{History, Op, Versions};
+
+/// Whether a write without a version may have the version and the value of another. Fifty successful writes whose versions all
+/// differ show that it does not. Consecutive versions may count for each key.
+pub(super) fn may_tie(history: &History) -> bool {
+    let has_version = |op: &&Op| op.is_answered() && op.version.is_some() && access(op).1.is_some();
+    let writes: Vec<&Op> = history.ops.iter().filter(has_version).collect();
+    let are_tied =
+        |a: &Op, b: &Op| a.version == b.version && (a.key == b.key || history.versions == Versions::Sparse);
+    writes.len() < 50
+        || (0..writes.len()).any(|at| writes[..at].iter().any(|other| are_tied(writes[at], other)))
+}
 
 impl Run {
     /// Whether `right` accepts this run with some choice of a source for each read that has a version.
-    pub(super) fn with_versions(&self, is_ordered: bool, right: &dyn Fn(&Self) -> bool) -> bool {
+    pub(super) fn with_versions(
+        &self,
+        is_ordered: bool,
+        may_tie: bool,
+        right: &dyn Fn(&Self) -> bool,
+    ) -> bool {
         let is_named = |op: usize| self.accesses[op].version.is_some() && self.accesses[op].write.is_none();
         let plain = Self {
             named: self.all().map(|op| if is_named(op) { None } else { Some(None) }).collect(),
@@ -13,7 +30,7 @@ impl Run {
         plain.sources(&|_, from| {
             let reads: Vec<usize> =
                 self.all().filter(|&op| is_named(op) && self.accesses[op].read.is_some()).collect();
-            let Some(versions) = self.versions_of_writes(&reads, from) else { return false };
+            let Some(versions) = self.versions_of_writes(&reads, from, may_tie) else { return false };
             let is_older = |a: usize, b: usize| {
                 self.accesses[a].key == self.accesses[b].key
                     && versions[a].is_some()
@@ -31,7 +48,12 @@ impl Run {
     }
 
     /// The version of each write, if these sources of the reads with a version are allowed.
-    fn versions_of_writes(&self, reads: &[usize], from: &[Option<usize>]) -> Option<Vec<Option<i64>>> {
+    fn versions_of_writes(
+        &self,
+        reads: &[usize],
+        from: &[Option<usize>],
+        may_tie: bool,
+    ) -> Option<Vec<Option<i64>>> {
         let access = |op: usize| &self.accesses[op];
         let of_write = |write: usize| {
             let least = reads
@@ -51,7 +73,7 @@ impl Run {
             if greatest.is_none() || versions[write] != greatest {
                 return false;
             }
-            if access(write).version.is_some() {
+            if access(write).version.is_some() || may_tie {
                 return true;
             }
 
@@ -61,13 +83,7 @@ impl Run {
                     && versions[op] == greatest
                     && (access(op).is_certain || access(op).version.is_none())
             };
-            let mut rivals = on_key().filter(is_rival);
-            let has_other_value = |op: usize| {
-                reads.contains(&op) && access(op).version == greatest && access(op).read != access(read).read
-            };
-            let is_shared = rivals.clone().next().is_some() || on_key().any(has_other_value);
-            rivals.all(|op| access(op).write != access(write).write)
-                && (!is_shared || access(read).version == greatest)
+            on_key().filter(is_rival).all(|op| access(op).write != access(write).write)
         };
         if reads.iter().all(is_allowed) { Some(versions) } else { None }
     }
