@@ -158,6 +158,9 @@ fn shrunk(
     if let Refutation::OneStep { kind: OneStep::Impossible, read, .. } = refutation {
         return alone(history, *read, model, spec, options);
     }
+    if let Some(core) = refutation.core_check(history, model, spec) {
+        return shrunk(history, core.model, core.spec, refutation, kept, options);
+    }
     if let Some(operations) = as_operations(history, model) {
         return shrunk(&operations, model, spec, refutation, kept, options);
     }

@@ -51,7 +51,7 @@ impl Violation<'_> {
     }
 
     fn explain_within(&self, limits: &Limits, allowance: &Allowance) -> Explained {
-        let Self { history, model, spec, settle, refutation } = *self;
+        let Self { history, model, spec, settle, refutation } = self.as_refuted();
         let history = settled(Cow::Borrowed(history), model);
 
         let (whole, for_search) = (Meter::start(limits), most_of(limits));
@@ -94,7 +94,7 @@ impl Violation<'_> {
 
     /// Searches for a minimal part with far more effort than a report does, and explains that.
     fn shrink_first(&self, limits: &Limits) -> (Explanation, Shrunk) {
-        let Self { history, model, spec, settle, refutation } = *self;
+        let Self { history, model, spec, settle, refutation } = self.as_refuted();
         let whole = Meter::start(limits);
         let check = |limits| Options { spec: Some(spec), settle, limits };
 

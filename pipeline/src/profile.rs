@@ -216,7 +216,8 @@ impl Pipeline {
                 let spec = if own { judgement.spec } else { SpecKind::Register };
                 result.spec = Some(spec);
                 result.method = Some("lattice");
-                let remarks = judgement.notes.iter().filter(|note| matches!(note, Notice::Observed(_)));
+                // A pass that follows from a doubted one is no more certain.
+                let remarks = judgement.notes.iter().filter(|note| !matches!(note, Notice::Note(_)));
                 result.notes.extend(remarks.map(Note::from));
                 // Only linearizable implies that no read is stale.
                 result.staleness = match (model, &judgement.verdict) {

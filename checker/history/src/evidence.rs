@@ -11,8 +11,9 @@ pub use cases::{Assumption, Branch};
 pub use visibility::{UpdateOrder, Visibility};
 
 use crate::history::{History, KeyId, OpId, ProcessId};
-use crate::isolation::{Refuted, Witnessed};
+use crate::isolation::{CoreCheck, Refuted, Witnessed, has_transactions};
 use crate::model::Model;
+use crate::spec::SpecKind;
 use tribunal_base::sort::Sort;
 
 /// A core of at most this many operations can be checked by enumerating orders. Larger cores are marked as exhausted.
@@ -200,6 +201,21 @@ pub enum Refutation {
 
 #[doc(hidden)]
 impl Refutation {
+    /// The core model that it is about, if it refutes an isolation level through one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn core_check(&self, history: &History, model: Model, spec: SpecKind) -> Option<CoreCheck> {
+        let Model::Isolation(level) = model.on(history) else { return None };
+        match self {
+            Self::Transactions(_) => None,
+            // Versions can contradict each other in any transactions, also in those that linearizable checks as a level.
+            Self::Versions { .. } if has_transactions(history) && level.of_items() == CoreCheck::STRICT => {
+                Some(CoreCheck { model: Model::Linearizable, spec, level })
+            }
+            _ => CoreCheck::all(history, spec).into_iter().find(|check| check.refutes(history, level)),
+        }
+    }
+
     /// Turns a refutation of the encoded history into a refutation of the history itself.
     #[must_use]
     pub fn clocked(self, history: &History, model: Model) -> Self {

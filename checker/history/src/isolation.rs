@@ -5,7 +5,9 @@
 //! counts as a transaction of one step. A cas reads and writes.
 
 mod bridge;
+mod core_models;
 pub mod counted;
+mod details;
 mod earlier;
 mod evidence;
 mod levels;
@@ -16,6 +18,8 @@ pub use bridge::{
     Bridge, Choice, Look, NotTransactions, Rows, bits, counts_fit, declaring, has_counts, has_cursors,
     has_key, has_looks, is_count, name_of,
 };
+pub use core_models::CoreCheck;
+pub use details::Details;
 pub use earlier::Positions;
 pub use evidence::{Refuted, Witnessed, explains, refutes};
 pub use levels::{has_lists, has_transactions, level_of, meant_by};

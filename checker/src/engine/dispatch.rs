@@ -12,7 +12,7 @@ use super::total_order::Subject;
 use super::{causal, client_centric, linearizable, release, replicated, sequential, versioned_registers};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
-use crate::isolation::has_lists;
+use crate::isolation::{CoreCheck, has_lists};
 use crate::limits::{Meter, Purpose, SavedSearches, Stop, is_left_out};
 use crate::model::{Guarantees, Model, clocks};
 use crate::problem::contains::Lattice;
@@ -181,7 +181,14 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
         Family::Levels => {
             linearizable::decide(Subject { meter: &meter, ..subject }, &linearizable::BUDGETS).map(of_verdict)
         }
-        Family::Isolation(level) => isolation::judge(history, model, level, spec, saved, &meter),
+        Family::Isolation(level) => {
+            let found = isolation::judge(history, model, level, spec, saved, &meter)?;
+            let check_core = |core: CoreCheck, purpose| {
+                let options = Options { limits: meter.rest_of(&options.limits), ..options.clone() };
+                solve(&Task::new(history, core.model, core.spec)?, Request::new(&options, purpose))
+            };
+            isolation::details::judge(history, level, found, &check_core, &meter)
+        }
     }
 }
 

@@ -6,7 +6,7 @@
 //! every feature. So each model has a [`Fingerprint`] of the history: which evidence it uses, and what it lets pass.
 
 use crate::history::{Function, History, OpId, Outcome};
-use crate::isolation::has_looks;
+use crate::isolation::{has_looks, level_of};
 use crate::model::{Condition, Model, clocks, implied, versions};
 use crate::spec::as_registers;
 
@@ -45,7 +45,7 @@ pub struct Lattice {
     looks: bool,
     /// Vector clocks count for these models. Any set of session guarantees is like all of them.
     clocked: Vec<Model>,
-    /// Versions name the sources of reads for these models.
+    /// Versions name the sources of reads, or order the commits, for these models.
     versioned: Vec<Model>,
     /// The clocks only order the lanes of clients, and exact times do that too.
     times_order_lanes: bool,
@@ -90,7 +90,12 @@ impl Lattice {
             versioned: Model::NAMED
                 .iter()
                 .copied()
-                .filter(|&model| versions::name_sources(history, model))
+                .filter(|&model| {
+                    versions::name_sources(history, model)
+                        || (model == Model::Sequential
+                            && history.has_any_version()
+                            && level_of(history, model).is_some())
+                })
                 .collect(),
             clocked: Model::NAMED.iter().copied().filter(is_clocked).collect(),
         }

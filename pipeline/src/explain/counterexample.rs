@@ -48,7 +48,7 @@ pub(super) fn of_report(
     part: Option<&Shrunk>,
     limits: Limits,
 ) -> Option<Shrunk> {
-    let Violation { history, model, spec, settle, .. } = *violation;
+    let Violation { history, model, spec, settle, .. } = violation.as_refuted();
     let has_proof = has_proof(explanation);
     // A search that ended at once leaves the whole history, which is no place to go on from.
     let part = part.filter(|part| is_reduced(history, part));

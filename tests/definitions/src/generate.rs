@@ -2,6 +2,7 @@
 //!
 //! The operations happen in a hidden order, so many histories are correct. Some results are falsified, so many are not.
 
+mod details;
 mod locks;
 mod machines;
 mod medium;
@@ -14,6 +15,7 @@ mod times;
 mod transactions;
 mod versioned;
 
+pub use details::with_details;
 pub use locks::{Locking, locked};
 pub use machines::{critical_sections, pipelined, session, skewed};
 pub use medium::{Shape, simulate, simulate_from};

@@ -4,9 +4,10 @@
 //! these. The levels differ in what must be visible. A set of transactions is a number with one bit for each.
 
 mod uncommitted;
+mod versions;
 
 use crate::record::{History, Op, Outcome};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 type Set = u32;
 
@@ -20,6 +21,8 @@ enum Step {
     Read(Value),
     /// It returned this through a cursor.
     Cursor(Value),
+    /// A cas failed, because it did not hold this.
+    Other(Value),
     /// A condition did not return it.
     Miss(Value),
 }
@@ -37,6 +40,8 @@ struct Transaction {
     outcome: Outcome,
     times: (i64, i64),
     version: Option<i64>,
+    /// It is a cas, which has found what it expected if it committed.
+    is_conditional: bool,
     steps: Vec<(String, Step)>,
 }
 
@@ -46,15 +51,27 @@ struct Asked<'a> {
     level: &'a str,
     session: bool,
     time: bool,
+    /// The versions of reads count, and those of all keys together, wherever they can put a pass in doubt.
+    details: bool,
 }
 
 /// Whether a history of transactions satisfies an isolation level.
 #[must_use]
 pub fn explains(history: &History, name: &str) -> bool {
+    holds(history, name, false)
+}
+
+/// Whether it also agrees with all that its versions say. The program doubts a pass that does not.
+#[must_use]
+pub fn explains_details(history: &History, name: &str) -> bool {
+    holds(history, name, true)
+}
+
+fn holds(history: &History, name: &str, details: bool) -> bool {
     let asked = match (name.strip_prefix("strong-session-"), name.strip_prefix("strong-")) {
-        (Some(level), _) => Asked { level, session: true, time: false },
-        (_, Some(level)) => Asked { level, session: true, time: true },
-        _ => Asked { level: name, session: name == "transactional-causal", time: false },
+        (Some(level), _) => Asked { level, session: true, time: false, details },
+        (_, Some(level)) => Asked { level, session: true, time: true, details },
+        _ => Asked { level: name, session: name == "transactional-causal", time: false, details },
     };
     let keys = keys(history);
     let done = history.ops.iter().chain(&history.failed);
@@ -93,8 +110,21 @@ fn keys(history: &History) -> Vec<String> {
     keys
 }
 
-fn steps(op: &Op) -> impl Iterator<Item = &Value> {
-    op.value.as_ref().and_then(Value::as_array).into_iter().flatten()
+/// The steps of a transaction. Any other operation is a transaction too.
+fn steps(op: &Op) -> Vec<Value> {
+    let value = op.value.clone().unwrap_or_default();
+    let key: Value = serde_json::from_str(&op.key).unwrap_or_default();
+    match op.f.as_str() {
+        "cas" if op.ok == Some(false) => vec![json!(["other", key, value[0]])],
+        "cas" => vec![json!(["r", key, value[0]]), json!(["w", key, value[1]])],
+        "inc" => {
+            let sum = op.result.as_ref().map(|sum| json!(["r", key, sum]));
+            [json!(["inc", key, value])].into_iter().chain(sum).collect()
+        }
+        "read" => vec![json!(["r", key, value])],
+        "write" => vec![json!(["w", key, value])],
+        _ => value.as_array().cloned().unwrap_or_default(),
+    }
 }
 
 /// Compares values. A key that holds nothing reads the same as an empty list.
@@ -124,6 +154,7 @@ impl Transaction {
                 "append" => all.push((key, Step::Append(step[2].clone()))),
                 "inc" => all.push((key, Step::Add(step[2].as_i64().expect("an amount")))),
                 "r" => all.push((key, Step::Read(step[2].clone()))),
+                "other" => all.push((key, Step::Other(step[2].clone()))),
                 "cursor" => all.push((key, Step::Cursor(step[2].clone()))),
                 _ => {
                     let nothing = Map::new();
@@ -137,7 +168,14 @@ impl Transaction {
             }
         }
         let times = (op.start, op.end);
-        Self { session: op.process.clone(), outcome: op.outcome, times, version: op.version, steps: all }
+        Self {
+            session: op.process.clone(),
+            outcome: op.outcome,
+            times,
+            version: op.version,
+            is_conditional: op.f == "cas",
+            steps: all,
+        }
     }
 
     fn writes(&self, key: &str) -> bool {
@@ -167,7 +205,8 @@ impl World<'_> {
     /// Whether the commit order can be completed, given the committed transactions `done` and their visible sets `sees`.
     fn order(&self, asked: Asked<'_>, left: &[usize], done: &mut Vec<usize>, sees: &mut Vec<Set>) -> bool {
         if left.is_empty() {
-            return asked.level != "read-uncommitted" || self.is_uncommitted(done);
+            return (asked.level != "read-uncommitted" || self.is_uncommitted(done))
+                && self.fits_versions(asked, done);
         }
         left.iter().any(|&next| {
             let rest: Vec<usize> = left.iter().copied().filter(|&other| other != next).collect();
@@ -226,11 +265,12 @@ impl World<'_> {
             return views;
         }
         // The reads of a transaction of unknown outcome are not known.
-        let steps = if own.outcome == Outcome::Ok { own.steps.len() } else { 0 };
+        let steps = if own.outcome == Outcome::Ok || own.is_conditional { own.steps.len() } else { 0 };
         for at in 0..steps {
             let (key, step) = &own.steps[at];
             let is_right = |held: &Value| match step {
                 Step::Read(value) | Step::Cursor(value) => is_same(held, value),
+                Step::Other(value) => held != value,
                 Step::Miss(condition) => asked.level == "repeatable-read" || !matches(condition, held),
                 _ => true,
             };
@@ -248,7 +288,9 @@ impl World<'_> {
                 versions.drain(..versions.len() - 1);
             }
             let fits = versions.iter().filter(|version| is_right(&own.leaves(key, version.1.clone(), at)));
-            let sources: Vec<Option<usize>> = fits.map(|version| version.0).collect();
+            let sources =
+                fits.map(|version| version.0).filter(|&source| self.may_read(asked, reader, key, source));
+            let sources: Vec<Option<usize>> = sources.collect();
             if wrote || matches!(step, Step::Miss(_)) && asked.level == "repeatable-read" {
                 // The transaction reads its own write, or this is a miss that constrains nothing.
                 if sources.is_empty() {

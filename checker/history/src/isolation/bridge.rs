@@ -20,10 +20,11 @@ pub use unchanged::declaring;
 
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value, mention};
 use crate::remark::Remark;
+use crate::spec::SpecKind;
 use keys::{Keys, State};
 use kinds::Kind;
 use lists::Lists;
-use rustc_hash::FxHashSet;
+use rustc_hash::FxHashMap;
 use thiserror::Error;
 use tribunal_transactions::history::{
     Builder, History as Transactions, HistoryError, TransactionOutcome as Fate,
@@ -167,18 +168,19 @@ impl Bridge {
         };
         let mut ops = Vec::with_capacity(history.len());
         let mut positions = Vec::new();
-        // Each process's operations in its order, in the places that the input gives them.
-        let mut next = vec![0; history.process_count()];
         let mut lists = Lists::default();
         for key in (0..history.key_count() as u32).map(KeyId).filter(|&key| keys.kind(key) == Kind::List) {
             lists.begin(history, key, keys.initial(key));
         }
-        let mut steps = Steps { history, keys, lists, below_zero: None, overdrawn: 0 };
-        for op in history.ops() {
-            let process = history.process(op);
-            let at = &mut next[process.index()];
-            let op = history.program_order(process)[*at];
-            *at += 1;
+        let mut steps = Steps {
+            history,
+            keys,
+            lists,
+            has_adds: history.has(Function::Add),
+            below_zero: None,
+            overdrawn: 0,
+        };
+        for op in in_session_order(history) {
             if history.function(op).is_sync() {
                 continue;
             }
@@ -196,15 +198,14 @@ impl Bridge {
                 )));
             }
             let outcome = match history.outcome(op) {
-                Outcome::Ok if history.function(op) == Function::Cas && history.answer(op) == Some(false) => {
-                    continue;
-                }
+                // It reads a condition, which only the `Details` can express.
+                Outcome::Ok if history.effect(op).mismatched => continue,
                 Outcome::Ok => Fate::Committed,
                 Outcome::Fail => Fate::Aborted,
                 Outcome::Info => Fate::Unknown,
             };
             let times = history.is_timed().then(|| (history.start(op), history.end(op)));
-            builder.begin(process.0, outcome, times);
+            builder.begin(history.process(op).0, outcome, times);
             ops.push(op);
             for (step, micro) in history.micros(op).enumerate() {
                 if is_traced {
@@ -223,7 +224,7 @@ impl Bridge {
                 }
             }
         }
-        recorded::orders(history, &steps.keys, &ops, &mut builder)?;
+        recorded::orders(history, &steps.keys, &ops, &mut builder);
         let overdraft = steps.overdraft();
         let transactions = builder.finish().map_err(|error| tell(history, &ops, &error))?;
         let counts = cells.map_or_else(Vec::new, |cells| cells.positions);
@@ -234,6 +235,27 @@ impl Bridge {
     pub fn tell(&self, history: &History, error: &HistoryError) -> NotTransactions {
         tell(history, &self.ops, error)
     }
+}
+
+/// Each process's operations in its order, in the places that the input gives them.
+pub(super) fn in_session_order(history: &History) -> impl Iterator<Item = OpId> {
+    let mut next = vec![0; history.process_count()];
+    history.ops().map(move |op| {
+        let process = history.process(op);
+        let at = &mut next[process.index()];
+        *at += 1;
+        history.program_order(process)[*at - 1]
+    })
+}
+
+/// Whether the levels take each key for what the data type does, and see no table or set in a history of registers.
+pub(super) fn agrees_with_type(history: &History, spec: SpecKind) -> bool {
+    let keys = Keys::new(history);
+    let fits = |key: KeyId| match spec {
+        SpecKind::Register | SpecKind::MultiRegister => keys.kind(key) == Kind::Register,
+        _ => keys.kind(key) != Kind::Table,
+    };
+    !history.values().is_map(history.default_initial()) && counts::all_keys(history).all(fits)
 }
 
 /// Whether evidence may refer to a key of that number.
@@ -277,6 +299,7 @@ struct Steps<'a> {
     history: &'a History,
     keys: Keys<'a>,
     lists: Lists,
+    has_adds: bool,
     /// The first balance below zero that was read, and the number of such balances.
     below_zero: Option<(KeyId, i64)>,
     overdrawn: usize,
@@ -290,7 +313,14 @@ impl Steps<'_> {
         match (self.keys.kind(key), micro.function) {
             (Kind::Set, _) => self.set(builder, op, key, micro),
             (_, Function::Append) => builder.append(key.0, value.bits()),
-            (Kind::Counter, Function::Inc) => builder.add(key.0, self.number(op, key, value)?),
+            (Kind::Counter, Function::Inc) => {
+                builder.add(key.0, self.number(op, key, value)?);
+                // The sum that an increment returns is a read of its own update.
+                let sum = history.returned(op);
+                if sum.is_known() {
+                    builder.read(key.0, self.number(op, key, sum)?.cast_unsigned());
+                }
+            }
             (_, Function::Write) => {
                 builder.write(key.0, value.bits());
                 for (state, matches) in self.keys.states(key, value) {
@@ -341,9 +371,16 @@ impl Steps<'_> {
                 let mut read = Vec::new();
                 history.values().elements(micro.value, &mut read);
                 let known = |value: Option<Value>| self.keys.element(key, value.unwrap_or(keys::STRANGER));
-                let read: FxHashSet<u32> = read.into_iter().map(known).collect();
+                let mut found = FxHashMap::default();
+                for value in read {
+                    let element = known(value);
+                    // No version of a set has an element twice. Plain writes may have inserted two rows.
+                    if found.insert(element, there).is_some() && value.is_some() && self.has_adds {
+                        found.insert(element, keys::STRANGER.bits());
+                    }
+                }
                 for &element in self.keys.elements(key) {
-                    builder.read(element, if read.contains(&element) { there } else { gone });
+                    builder.read(element, found.get(&element).copied().unwrap_or(gone));
                 }
             }
             Function::Contains => {

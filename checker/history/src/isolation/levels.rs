@@ -21,8 +21,15 @@ pub fn meant_by(history: &History, model: Model) -> Option<Level> {
 /// Like `meant_by`, but only if the model is checked as a level. Transactions that use only registers can also be checked by one
 /// view of everything. They keep that evidence, unless the store reported the order in which it installed their values.
 pub fn level_of(history: &History, model: Model) -> Option<Level> {
-    meant_by(history, model)
-        .filter(|_| !model.is_one_view() || has_lists(history) || history.has_version_orders())
+    // The search for one view uses the versions of transactions only in real time, but only that search can refute a failed cas.
+    let needs_order_of_versions =
+        || model == Model::Sequential && history.has_any_version() && !history.has(Function::Cas);
+    meant_by(history, model).filter(|_| {
+        !model.is_one_view()
+            || has_lists(history)
+            || history.has_version_orders()
+            || needs_order_of_versions()
+    })
 }
 
 /// Whether a history has transactions.

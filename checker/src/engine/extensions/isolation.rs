@@ -2,12 +2,13 @@
 
 mod banks;
 mod counts;
+pub(crate) mod details;
 mod run;
 mod strategy;
 
 use crate::engine::judgement::{CheckError, Judgement};
 use crate::evidence::{Refutation, Witness};
-use crate::history::{Function, History, Mixer, OpId, Outcome};
+use crate::history::{History, Mixer, Outcome};
 use crate::isolation::{
     Bridge, Level, Prepared, Proof, Refuted, Witnessed, counts_fit, has_counts, is_count,
 };
@@ -56,8 +57,10 @@ fn judge_within(
     let running = saved.map(|searches| (Running::begin(searches, name(history, model, spec)), &**searches));
     let memory = &Search { running, meter, held: AtomicUsize::new(0) };
     let trial = &ready.trial().for_purpose(meter.purpose());
+    // A timeout from the user is respected. Without one, guessing the parts of sums could take years.
+    let last_turn = (bridge.transactions.has_counters() && !has_timeout).then_some(budgets.guesses);
     let found =
-        strategy::decide(&Question { history, bridge, trial, level, has_timeout, budgets, memory, meter });
+        strategy::decide(&Question { history, bridge, trial, level, last_turn, budgets, memory, meter });
     // A counter does not tell which count is wrong.
     let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }) || one.key.is_some_and(|key| is_count(history, key)));
     if is_counted
@@ -110,25 +113,6 @@ fn judgement(
     let mut judgement = Judgement::new(model, spec, verdict, method).with_remarks(bridge.overdraft.clone());
     judgement.vacuous =
         !history.ops().any(|op| history.outcome(op) == Outcome::Ok && !history.function(op).is_sync());
-    let aside = history.ops().filter(|&op| {
-        history.function(op) == Function::Cas
-            && history.outcome(op) == Outcome::Ok
-            && history.answer(op) == Some(false)
-    });
-    let aside = aside.count();
-    if aside > 0 {
-        judgement.notes.push(format!("{aside} cas that answered \"mismatch\" were set aside").into());
-    }
-    let open = |&op: &OpId| history.function(op) == Function::Cas && history.outcome(op) == Outcome::Info;
-    let open = history.ops().filter(open).count();
-    if open > 0 {
-        judgement.notes.push(
-            format!(
-                "{open} cas of unknown outcome were taken as writes: what they expected is not looked at"
-            )
-            .into(),
-        );
-    }
     judgement
 }
 

@@ -124,6 +124,13 @@ impl Builder {
         Self { history, timed: None, mixed_times: false, unrecorded: Vec::new() }
     }
 
+    /// A history without transactions, in which each key starts as it does in another one.
+    #[must_use]
+    pub fn with_header_of(other: &History) -> Self {
+        let (empty, _) = other.part(|_| false);
+        Self { history: History { recorded: Vec::new(), ..empty }, ..Self::new() }
+    }
+
     /// Sets the initial value of the registers that have no value of their own.
     pub fn initial(&mut self, value: u64) {
         self.history.initial = value;
@@ -229,6 +236,14 @@ impl Builder {
         if self.history.outcome.last() == Some(&TransactionOutcome::Committed) {
             assert!(length <= self.history.longest(key).len(), "no more than was read");
             self.push(Action::ReadList, key, length as u64);
+        }
+    }
+
+    /// The transaction does what an operation of another history does.
+    pub fn copy(&mut self, other: &History, op: Op) {
+        match op.action {
+            Action::ReadList => _ = self.read_list(op.key, other.list(op)),
+            action => self.push(action, op.key, op.value),
         }
     }
 

@@ -19,6 +19,7 @@
 //! words an operation; nothing recurses. Cores take exponential time, within a budget of steps.
 
 mod banks;
+mod commit_order;
 mod converged;
 mod core;
 mod cycle;
@@ -201,15 +202,23 @@ fn of_operations(
         let orders = Orders::new(&settled);
         return Case { history: &settled, model, spec, orders, options }.verify(certificate);
     }
-    if model == Model::Linearizable && history.has_versions() && !crate::isolation::has_lists(history) {
+    if let Certificate::Refutation(refutation) = certificate
+        && let Some(core) = refutation.core_check(history, model, spec)
+    {
+        return verified(history, core.model, core.spec, certificate, options);
+    }
+    let is_clash = matches!(certificate, Certificate::Refutation(Refutation::Versions { .. }));
+    let is_of_level = matches!(
+        certificate,
+        Certificate::Witness(Witness::Transactions(_)) | Certificate::Refutation(Refutation::Transactions(_))
+    );
+    if model == Model::Linearizable
+        && history.has_versions()
+        && (is_clash || !crate::isolation::has_lists(history))
+    {
         return with_versions(history, spec, certificate, options);
     }
-    let level = match certificate {
-        Certificate::Witness(super::Witness::Transactions(_))
-        | Certificate::Refutation(super::Refutation::Transactions(_)) => meant_by(history, model),
-        _ => None,
-    };
-    if let Some(level) = level {
+    if let Some(level) = meant_by(history, model).filter(|_| is_of_level) {
         if let Err(why) = banks::check(history) {
             return Ok(Verification::Refuted(why));
         }
@@ -217,6 +226,7 @@ fn of_operations(
         let found = match certificate {
             Certificate::Witness(super::Witness::Transactions(witnessed)) => {
                 explains(history, level, witnessed)
+                    .and_then(|()| commit_order::check_details(history, level, witnessed))
             }
             Certificate::Refutation(super::Refutation::Transactions(refuted)) => {
                 let steps = options.steps.unwrap_or(u64::MAX);

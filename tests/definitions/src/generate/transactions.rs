@@ -23,7 +23,7 @@ pub fn transactions(random: &mut Random) -> String {
     }
     let mut held: Map<String, Value> = header["initial_of"].as_object().cloned().unwrap_or_default();
     if versions {
-        header["versions"] = json!(true);
+        header["versions"] = json!("sparse");
     }
     let (mut lines, mut clock, mut free, mut next) = (vec![header], 1, [0_i64; 3], 10);
     for number in 0..2 + random.below(4) {

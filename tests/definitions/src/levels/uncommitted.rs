@@ -27,6 +27,7 @@ impl World<'_> {
                 match step {
                     Step::Read(_) | Step::Cursor(_) if self.is_list(key) || self.is_counter(key) => true,
                     Step::Read(value) | Step::Cursor(value) => held.any(|held| is_same(&held, value)),
+                    Step::Other(value) => held.any(|held| held != *value),
                     Step::Miss(condition) => held.any(|held| !matches(condition, &held)),
                     _ => true,
                 }
@@ -37,12 +38,12 @@ impl World<'_> {
     }
 
     /// Any sum may have been there at some moment.
-    fn is_counter(&self, key: &str) -> bool {
+    pub(super) fn is_counter(&self, key: &str) -> bool {
         let mut all = self.all.iter().flat_map(|transaction| &transaction.steps);
         all.any(|(of, step)| of == key && matches!(step, Step::Add(_)))
     }
 
-    fn is_list(&self, key: &str) -> bool {
+    pub(super) fn is_list(&self, key: &str) -> bool {
         let all = self.all.iter().flat_map(|transaction| &transaction.steps);
         all.filter(|(of, _)| of == key).any(|(_, step)| match step {
             Step::Append(_) => true,

@@ -4,6 +4,7 @@ mod agree;
 mod anomalies;
 mod claims_of_logs;
 mod counterexamples;
+mod details;
 mod doors;
 mod faults;
 mod hard;

@@ -3,8 +3,8 @@
 use super::Scene;
 use super::cycles::Miss;
 use crate::explanation::Name;
-use crate::notation::{total, transaction, who};
-use tribunal_checker::history::{KeyId, MicroOp, OpId, Outcome};
+use crate::notation::{found, total, transaction, who};
+use tribunal_checker::history::{Function, KeyId, MicroOp, OpId, Outcome};
 use tribunal_claims::{At, Evidence, ReadFault};
 
 /// Steps of a transaction that are written out.
@@ -35,7 +35,10 @@ impl Scene<'_> {
         let mut steps = Vec::new();
         let mut corrected = false;
         for (at, micro) in At::each(self.history, op).filter(|step| matters(&step.1)) {
-            let did = self.did(micro);
+            let mut did = self.did(micro);
+            if self.history.function(op) == Function::Inc && self.history.returned(op).is_known() {
+                did += &format!(", which left {}", found(self.history, self.history.returned(op)));
+            }
             steps.push(match misses.iter().find(|miss| miss.read.at() == at) {
                 // Of a scan, the remark after the sentence names the row.
                 Some(&miss)

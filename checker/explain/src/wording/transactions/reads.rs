@@ -5,7 +5,7 @@ use crate::notation::{found, lists, micro_did};
 use crate::state::Correction;
 use crate::wording::Told;
 use crate::wording::reasons::wrong_total;
-use tribunal_checker::history::{KeyId, OpId};
+use tribunal_checker::history::{KeyId, OpId, Value};
 use tribunal_checker::isolation::is_count;
 use tribunal_claims::{Access, At, MISSING_ROW, ReadFault};
 use tribunal_transactions::history::Action;
@@ -32,6 +32,10 @@ impl Scene<'_> {
                 format!("The scan of {me} implies {own}, which no writes explain"),
                 format!("should find something else in {}", self.key(read)).into(),
             ),
+            ReadFault::ThinAir if !is_whole_step && self.is_repeated_element(read) => {
+                let key = self.key(read);
+                (format!("{me} got {key} twice"), format!("should get {key} at most once").into())
+            }
             // It came with a scan or a whole set.
             ReadFault::ThinAir if !is_whole_step => {
                 let key = self.key(read);
@@ -131,6 +135,15 @@ impl Scene<'_> {
             }
         };
         Told { instead: Some(instead), ..summary.into() }
+    }
+
+    /// Whether a read of a set shows an element more than once. Any other element is read as there, or as not there.
+    fn is_repeated_element(&self, read: Access) -> bool {
+        let is_of_set =
+            read.at().get(self.history).is_some_and(|step| self.history.values().is_list(step.value));
+        let is_plain = |bits: u64| bits == Value::TRUE.bits() || bits == Value::FALSE.bits();
+        is_of_set
+            && self.numbered.resolve(read).and_then(|(.., op)| op.value()).is_some_and(|bits| !is_plain(bits))
     }
 
     fn is_register(&self, read: Access) -> bool {

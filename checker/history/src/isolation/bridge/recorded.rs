@@ -2,32 +2,20 @@
 
 use super::keys::Keys;
 use super::kinds::Kind;
-use super::{NotTransactions, name_of};
-use crate::history::{Function, History, KeyId, OpId, Outcome, mention};
+use crate::history::{Function, History, KeyId, OpId, Outcome};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 use tribunal_transactions::history::Builder;
 
 /// Gives the builder the order in which each key's versions were installed. This is the order of the version numbers of the
 /// transactions that wrote the key. `ops` has the operation of each transaction.
-pub(super) fn orders(
-    history: &History,
-    keys: &Keys<'_>,
-    ops: &[OpId],
-    builder: &mut Builder,
-) -> Result<(), NotTransactions> {
+pub(super) fn orders(history: &History, keys: &Keys<'_>, ops: &[OpId], builder: &mut Builder) {
     let number: FxHashMap<OpId, u32> = ops.iter().copied().zip(0..).collect();
     for key in (0..history.key_count() as u32).map(KeyId) {
         let Some(order) = history.version_order(key) else { continue };
         // If one of them aborted, or wrote something else, the builder reports that.
         let order: Vec<u32> = order.iter().filter_map(|op| number.get(op)).copied().collect();
         builder.versions(key.0, &order);
-    }
-    let versions = || ops.iter().filter_map(|&op| history.version(op));
-    let Some(first) = versions().next() else { return Ok(()) };
-    // The same number on every line is the version of the recorder itself.
-    if versions().all(|version| version == first) {
-        return Ok(());
     }
     let mut orders: FxHashMap<KeyId, Vec<(i64, u32)>> = FxHashMap::default();
     for (transaction, &op) in (0..).zip(ops).filter(|(_, op)| history.outcome(**op) != Outcome::Fail) {
@@ -43,20 +31,12 @@ pub(super) fn orders(
     let mut orders: Vec<_> = orders.into_iter().collect();
     orders.sort_by_rank_of(|(key, _)| *key);
     for (key, order) in &mut orders {
-        order.sort_by_rank();
-        if let Some([(version, first), (_, second)]) =
-            order.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| [pair[0], pair[1]])
-        {
-            let (first, second) = (ops[first as usize], ops[second as usize]);
-            return Err(NotTransactions::Other(format!(
-                "{} and {} both made version {version} of {}; each write of a key makes one",
-                mention::operation(Some(history), first),
-                mention::operation(Some(history), second),
-                name_of(history, key.0)
-            )));
-        }
+        // Equal versions say nothing about the order of their writers, so only one of them is listed, a committed one if possible.
+        order.sort_by_rank_of(|&(version, transaction)| {
+            (version, history.outcome(ops[transaction as usize]) != Outcome::Ok)
+        });
+        order.dedup_by_key(|&mut (version, _)| version);
         let order: Vec<u32> = order.iter().map(|&(_, transaction)| transaction).collect();
         builder.versions(key.0, &order);
     }
-    Ok(())
 }

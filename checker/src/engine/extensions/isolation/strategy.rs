@@ -55,7 +55,8 @@ pub(super) struct Question<'a> {
     pub bridge: &'a Bridge,
     pub trial: &'a Trial<'a>,
     pub level: Level,
-    pub has_timeout: bool,
+    /// The steps of the last search, if they are bounded.
+    pub last_turn: Option<u64>,
     pub budgets: &'a Budgets,
     /// Where the last search keeps what it learns.
     pub memory: &'a dyn Memory,
@@ -203,10 +204,8 @@ fn serial_order(asked: &Question<'_>) -> IsolationDecision {
     asked.trial.search(asked.level, Limits { work: Some(steps), stop: Some(&stop), memory: None })
 }
 
-/// A timeout from the user is respected. Without one, guessing the parts of sums could take years.
 fn last_turn(asked: &Question<'_>) -> IsolationDecision {
-    asked
-        .search((asked.has_sums() && !asked.has_timeout).then_some(asked.budgets.guesses), Some(asked.memory))
+    asked.search(asked.last_turn, Some(asked.memory))
 }
 
 fn guess_briefly(asked: &Question<'_>) -> IsolationDecision {
