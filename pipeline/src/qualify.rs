@@ -9,6 +9,7 @@ pub(crate) mod guards;
 pub(crate) mod lost_order;
 pub(crate) mod races;
 pub(crate) mod reads;
+pub(crate) mod skipped;
 pub(crate) mod stream;
 pub mod substance;
 pub(crate) mod tested;

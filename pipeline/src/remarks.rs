@@ -4,7 +4,7 @@ use crate::explain::{signs, unsupported};
 use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::tested::{self, Obligations};
 use crate::qualify::written_values::WrittenValues;
-use crate::qualify::{coverage, early_reads, guards, races, reads};
+use crate::qualify::{coverage, early_reads, guards, races, reads, skipped};
 use crate::{caught, clock_error, times};
 use tribunal_base::threads::join_for;
 use tribunal_checker::engine::{COLUMNS, VERSION_REPLAY};
@@ -97,6 +97,7 @@ fn add_coverage(results: &mut [CheckResult], history: &History, required: &[Mode
         result.notes.extend_from_slice(warnings);
         result.notes.extend(coverage::split_clients(history, result.model));
         result.notes.extend(coverage::of_machines(history, result.model));
+        result.notes.extend(result.spec.and_then(|spec| skipped::warning(history, result.model, spec)));
         // In a profile, a model of locks may be among the strongest without anybody asking for it.
         if result.standing.is_none() || required.contains(&result.model) {
             result.notes.extend(guards::unchecked_locks(history, result.model));

@@ -98,8 +98,8 @@ kinds! {
             "Record reads with their results.";
         UncheckedLocks = "unchecked-locks",
             "A model of locks had no lock to check, or a key without a guard is stale under the lock that it \
-             is always used with.",
-            "Record the acquires and releases, or name the key's guard.";
+             is always used with. Or another model has passed over locks that break the rules of a mutex.",
+            "Record the acquires and releases, name the key's guard, or check the locks with `--spec mutex`.";
         WrongLock = "wrong-lock",
             "A key is used under another lock than its guard, where entry consistency allows any stale \
              value.",

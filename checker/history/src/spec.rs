@@ -48,7 +48,7 @@ pub use decode::{Decoder, Element, Object, SpecError};
 pub use dispatch::any::{AnyOp, AnySpec, AnyState};
 pub use dispatch::{Contents, Snapshot, SpecVisitor};
 pub use footprint::{CellMachine, Footprints, Held, Touch};
-pub use infer::infer;
+pub use infer::{infer, of_data};
 pub use kind::SpecKind;
 pub use machine::{Interned, Machine, NextStates, Token};
 pub use multi_register::{Access, MultiRegister, MultiRegisterOp, MultiRegisterRet};

@@ -106,6 +106,9 @@ fn decide(history: &History, model: Model, request: Request<'_>) -> Result<Judge
     let ignored = ignored::count(history, model, judgement.spec);
     judgement.vacuous |= !history.is_empty() && ignored == history.len();
     judgement.add_notes(ignored::notes(history, model, judgement.spec, ignored));
+    if matches!(judgement.verdict, Decision::Consistent(_)) {
+        judgement.add_notes(ignored::doubts(history, model, judgement.spec));
+    }
     Ok(judgement)
 }
 

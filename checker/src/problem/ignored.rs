@@ -1,4 +1,6 @@
 //! Recorded data that a model does not look at. It is reported with the verdict, or people would assume that it was checked.
+//!
+//! What lies outside the model gets a note. What the model speaks of, but cannot check on this history, puts a pass in doubt.
 
 use super::contains::Lattice;
 use super::levels::is_in_time;
@@ -6,7 +8,7 @@ use crate::history::{Function, History, OpId};
 use crate::isolation::level_of;
 use crate::model::{Model, clocks};
 use crate::spec::{Concern, Scope, SpecKind, concerns};
-use tribunal_history::advice::{Message, Setting, say};
+use tribunal_history::advice::{Message, Notice, Setting, say};
 
 /// How many operations the data type skips: lock operations in a history of data, and data operations in a history of locks.
 pub(crate) fn count(history: &History, model: Model, spec: SpecKind) -> usize {
@@ -26,13 +28,39 @@ pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usiz
     let lattice = (history.has_levels() || history.has_any_version()).then(|| Lattice::of(history));
     let of = lattice
         .into_iter()
-        .flat_map(|lattice| [levels(history, model, &lattice), versions(history, model, &lattice)]);
+        .flat_map(|lattice| [levels(history, model, &lattice), versions(history, model, spec, &lattice)]);
     let about_clocks = [vectors(history, model, spec), timestamps(history, model)];
 
     let mut notes = Vec::from_iter(of.flatten().map(Message::new));
     notes.extend(others(spec, count));
     notes.extend(about_clocks.into_iter().flatten().map(Message::new));
     notes
+}
+
+/// The warnings about a pass that has left out evidence of which its model speaks.
+pub(crate) fn doubts(history: &History, model: Model, spec: SpecKind) -> Vec<Notice> {
+    let doubts =
+        [fences(history, spec), unchecked_vectors(history, model), unchecked_versions(history, model, spec)];
+    doubts.into_iter().flatten().map(|doubt| Notice::Warning(Message::new(doubt))).collect()
+}
+
+/// The permits of a semaphore have no owner, so no rule says how their fencing tokens must grow.
+fn fences(history: &History, spec: SpecKind) -> Option<String> {
+    let has_fence = |op: OpId| history.function(op) == Function::Acquire && history.returned(op).is_known();
+    (spec == SpecKind::Semaphore && history.ops().any(has_fence))
+        .then(|| "the fencing tokens were not checked, because a semaphore has none; a mutex does".into())
+}
+
+fn unchecked_vectors(history: &History, model: Model) -> Option<String> {
+    let why = clocks::counted(history, model)?.err()?;
+    Some(format!("the vector clocks did not count, because {why}"))
+}
+
+fn unchecked_versions(history: &History, model: Model, spec: SpecKind) -> Option<String> {
+    let is_unchecked =
+        speaks_of_versions(history, model, spec) && !uses_versions(history, model, &Lattice::of(history));
+    is_unchecked
+        .then(|| format!("{model} cannot check the versions of this history, which linearizable would check"))
 }
 
 /// A note if something was not checked that people may assume was checked.
@@ -64,7 +92,7 @@ fn vectors(history: &History, model: Model, spec: SpecKind) -> Option<String> {
         // Lanes get clocks that the user has never seen.
         Some(Ok(_)) if !history.lanes().is_empty() => return None,
         Some(Ok(_)) if spec == SpecKind::Register => "the vector clocks counted: what happened before an operation comes before it".into(),
-        Some(Err(why)) => format!("the vector clocks did not count, because {why}"),
+        Some(Err(_)) => return None,
         _ => "vector clocks count only for sequential, the causal models and the session guarantees, of registers".into(),
     })
 }
@@ -88,9 +116,19 @@ fn levels(history: &History, model: Model, lattice: &Lattice) -> Option<String> 
 }
 
 /// Whether versions were recorded as evidence that the model does not look at.
-fn versions(history: &History, model: Model, lattice: &Lattice) -> Option<String> {
-    let looks = lattice.takes_versions(model) || level_of(history, model).is_some();
-    let passes_over = !looks && history.has_any_version() && !history.is_picture();
+fn versions(history: &History, model: Model, spec: SpecKind, lattice: &Lattice) -> Option<String> {
+    let is_outside = !uses_versions(history, model, lattice) && !speaks_of_versions(history, model, spec);
+    let passes_over = is_outside && history.has_any_version() && !history.is_picture();
     passes_over
         .then(|| format!("{model} ignores the versions of this history, which linearizable would check"))
+}
+
+/// Sequential consistency has rules for the versions of registers, which leases or a cas beside transactions keep it from using.
+fn speaks_of_versions(history: &History, model: Model, spec: SpecKind) -> bool {
+    let are_registers = matches!(spec, SpecKind::Register | SpecKind::MultiRegister);
+    model == Model::Sequential && are_registers && history.has_any_version() && !history.has(Function::Keys)
+}
+
+fn uses_versions(history: &History, model: Model, lattice: &Lattice) -> bool {
+    lattice.takes_versions(model) || level_of(history, model).is_some()
 }

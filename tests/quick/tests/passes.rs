@@ -2,6 +2,7 @@
 
 mod banks;
 mod bounds;
+mod evidence;
 mod few_values;
 mod harnesses;
 mod jobs;

@@ -53,6 +53,12 @@ pub fn infer(history: &History) -> Result<SpecKind, SpecError> {
     }
 }
 
+/// The data type that the functions on keys belong to, whatever the header names.
+#[must_use]
+pub fn of_data(history: &History) -> Option<SpecKind> {
+    that_has(&functions(history))
+}
+
 /// The first data type of keys that has all these functions. Several types share functions with the register, and it comes before
 /// them in the list.
 fn that_has(functions: &[Function]) -> Option<SpecKind> {
