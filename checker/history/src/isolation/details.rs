@@ -70,7 +70,7 @@ impl<'a> Details<'a> {
         let mut details = Self {
             history,
             bridge,
-            level,
+            level: level.of_items(),
             expected,
             observed: sources.filter(|&op| is_open_cas(history, op)).collect(),
             writers: BTreeMap::new(),
@@ -80,6 +80,11 @@ impl<'a> Details<'a> {
             has_tie: false,
         };
         bridge.transactions.transactions().for_each(|transaction| details.add_version(transaction));
+        for op in history.ops() {
+            if let Some((key, _)) = refused(history, op).filter(|_| details.version_seen(op, 1).is_some()) {
+                details.versioned.insert(details.counted(key));
+            }
+        }
         details
     }
 
@@ -96,7 +101,7 @@ impl<'a> Details<'a> {
                 if counted.is_none() || transactions.is_counter(step.key) || is_element {
                     self.versioned.insert(counted);
                 }
-            } else if self.version_seen(transaction).is_some() {
+            } else if self.version_of_reader(transaction).is_some() {
                 self.versioned.insert(counted);
             }
         }
@@ -117,12 +122,14 @@ impl<'a> Details<'a> {
         self.history.version(op).filter(|_| has_written)
     }
 
-    /// The version of a transaction that only reads, if the level has it read one state of the store.
-    fn version_seen(&self, transaction: u32) -> Option<i64> {
-        let op = self.op(transaction);
+    fn version_of_reader(&self, transaction: u32) -> Option<i64> {
+        self.version_seen(self.op(transaction), self.bridge.transactions.ops(transaction).len())
+    }
+
+    /// The version of an operation that only reads, if the level takes so many `reads` from one state of the store.
+    fn version_seen(&self, op: OpId, reads: usize) -> Option<i64> {
         let version = self.history.version(op)?;
-        let is_one_read = self.bridge.transactions.ops(transaction).len() == 1;
-        let weakest = if is_one_read { Isolation::ReadCommitted } else { Isolation::ReadAtomic };
+        let weakest = if reads == 1 { Isolation::ReadCommitted } else { Isolation::ReadAtomic };
         let has_snapshot = self.level.implies(Level::new(weakest, Strength::Free));
         let has_read = self.history.outcome(op) == Outcome::Ok && self.history.changed_nothing(op);
         Some(version).filter(|_| has_read && has_snapshot)
@@ -166,6 +173,13 @@ impl<'a> Details<'a> {
             if let Some((key, value)) = refused(history, op) {
                 builder.begin(history.process(op).0, TransactionOutcome::Committed, times);
                 builder.read(extras[&Extra::Holds { key, value }], truth(false));
+                if let Some(version) = self.version_seen(op, 1) {
+                    let counted = self.counted(key);
+                    builder.read(
+                        extras[&Extra::Version(counted)],
+                        self.latest(counted, version).map_or(NIL, u64::from),
+                    );
+                }
                 ops.push(op);
             } else if self.bridge.ops.get(transaction as usize) == Some(&op) {
                 numbers.push(builder.begin(history.process(op).0, self.outcome(transaction), times));
@@ -214,20 +228,30 @@ impl<'a> Details<'a> {
         let excuses: FxHashSet<_> =
             steps.filter(|step| step.writes()).map(|step| (step.key, step.value())).collect();
 
-        let fits = |read: &Op, version: i64| {
-            let left_by =
-                |writer: u32| plain.ops(writer).iter().rfind(|step| step.key == read.key && step.writes());
-            let named = match self.latest(Some(read.key), version) {
-                Some(writer) => left_by(writer).and_then(|step| step.value()),
-                None => Some(plain.initial(read.key)),
-            };
-            let is_of_register = read.action != Action::ReadList && !plain.is_counter(read.key);
-            !is_of_register || read.value() == named || excuses.contains(&(read.key, read.value()))
+        let named = |key: u32, version: i64| match self.latest(Some(key), version) {
+            Some(writer) => plain.ops(writer).iter().rfind(|step| step.key == key && step.writes())?.value(),
+            None => Some(plain.initial(key)),
         };
-        plain.transactions().all(|reader| {
-            self.version_seen(reader)
-                .is_none_or(|version| plain.ops(reader).iter().all(|read| fits(read, version)))
-        })
+
+        let read_fits = |read: &Op, version: i64| {
+            let is_of_register = read.action != Action::ReadList && !plain.is_counter(read.key);
+            !is_of_register
+                || read.value() == named(read.key, version)
+                || excuses.contains(&(read.key, read.value()))
+        };
+        let reader_fits = |reader: u32| {
+            self.version_of_reader(reader)
+                .is_none_or(|version| plain.ops(reader).iter().all(|read| read_fits(read, version)))
+        };
+        let refusal_fits = |op: OpId| {
+            let Some(((key, expected), version)) = refused(self.history, op).zip(self.version_seen(op, 1))
+            else {
+                return true;
+            };
+            named(key, version) != Some(expected)
+                || excuses.iter().any(|&(of, value)| of == key && value != Some(expected))
+        };
+        plain.transactions().all(reader_fits) && self.history.ops().all(refusal_fits)
     }
 
     /// Numbers the extra registers, and gives the builder their initial values.
@@ -285,7 +309,7 @@ impl<'a> Details<'a> {
             let Some(&register) = extras.get(&Extra::Version(counted)) else { continue };
             if is_writer {
                 builder.write(register, transaction.into());
-            } else if let Some(version) = self.version_seen(transaction) {
+            } else if let Some(version) = self.version_of_reader(transaction) {
                 builder.read(register, self.latest(counted, version).map_or(NIL, u64::from));
             }
         }

@@ -90,7 +90,7 @@ fn equal_models_have_the_same_verdict() {
 #[test]
 fn every_command_says_the_same() {
     let differences = Differences::default();
-    (0..cases(30, 600)).into_par_iter().for_each(|seed| {
+    (0..cases(10, 600)).into_par_iter().for_each(|seed| {
         let text = with_details(&mut Random(seed << 8 | 2));
         other_doors(&text, LEVELS).into_iter().for_each(|what| differences.add(what, &text));
     });

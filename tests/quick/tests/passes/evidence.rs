@@ -143,6 +143,7 @@ fn the_write_that_explains_a_failed_cas_also_fits_its_version() {
             json!({ "f": "write", "value": "a", "version": 4 }),
             json!({ "f": "write", "value": "b", "version": 6 }),
             json!({ "f": "cas", "value": ["z", "c"], "ok": false, "version": version }),
+            json!({ "f": "read", "value": "b", "version": 7 }),
         ];
         in_turn(SPARSE, &operations)
     };
