@@ -61,9 +61,13 @@ fn finals(rows: &mut Vec<Record>) {
     if !rows.iter().any(is_marked) {
         return;
     }
-    let mut last: BTreeMap<Option<Datum>, (usize, bool)> = BTreeMap::new();
+    // A client has a last read at each replica.
+    let mut last: BTreeMap<[Option<Datum>; 2], (usize, bool)> = BTreeMap::new();
     for (at, row) in rows.iter().enumerate().filter(|(_, row)| is_of(row, "read", Some(Outcome::Ok))) {
-        last.insert(row.get(Member::Process).cloned(), (at, is_marked(row)));
+        last.insert(
+            [Member::Process, Member::Replica].map(|field| row.get(field).cloned()),
+            (at, is_marked(row)),
+        );
     }
     let mut index = super::start::integers(rows, Member::Index).max();
     let time = super::start::times(rows).max_by_key(|(rank, _)| *rank).map(|(_, time)| time.clone());

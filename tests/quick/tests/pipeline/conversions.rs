@@ -11,7 +11,7 @@ fn convert(text: &str, options: &[&str]) -> Ran {
 fn staleness(text: &str) -> String {
     let ran = pipe_in(folder(&[]).path(), &["check", "-", "-m", "delta-atomic"], text);
     let report = said(&ran);
-    let (_, bound) = report.split_once("Δ = ").unwrap_or_else(|| panic!("{report}"));
+    let (_, bound) = report.split_once("delta = ").unwrap_or_else(|| panic!("{report}"));
     bound.split([',', ';', '(']).next().unwrap().trim().to_owned()
 }
 

@@ -80,7 +80,7 @@ const LOGGED: &str = r#"{"process":0,"f":"write","key":"x","value":1,"replica":"
 const DRAINED: &str = r#"{"tribunal":1,"spec":"queue"}
 {"process":0,"f":"enqueue","value":1,"start":0,"end":10}
 {"process":0,"f":"enqueue","value":2,"start":20,"end":30}
-{"process":1,"f":"drain","value":[1,2],"start":40,"end":50}
+{"process":0,"f":"drain","value":[1,2],"start":40,"end":50}
 "#;
 
 /// The read is in another lane of the client than the write.
@@ -112,7 +112,7 @@ pub(super) fn twins(field: HistoryField) -> Vec<Twins> {
         }
         RunSettings => vec![under_all(changed(&[RUN, FRESH, END].concat(), [END, ""], STRONG))],
         Annotations => {
-            let crash = r#"{"event":"annotation","problem":"run_failed","text":"a server crashed"}"#
+            let crash = r#"{"event":"annotation","problem":"run-failed","text":"a server crashed"}"#
                 .to_owned()
                 + "\n"
                 + END;

@@ -161,6 +161,10 @@ fn recordings(spec: SpecKind) -> Vec<fn(Lines) -> Lines> {
 /// Each call that a step of a transaction can stand for becomes one.
 fn in_transactions(mut lines: Lines) -> Lines {
     for line in &mut lines[1..] {
+        if line["f"] == "decrement" {
+            line["f"] = json!("inc");
+            line["value"] = json!(-line["value"].as_i64().unwrap());
+        }
         let step = match line["f"].as_str() {
             Some("read") => "r",
             Some("write") => "w",
