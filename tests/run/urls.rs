@@ -23,9 +23,11 @@ const CERTIFICATES: &str = r#"
     cat middle.crt >>server.crt
     cat middle.crt >>client.crt
     cp client.key shared.key && chmod 644 shared.key
-    for name in server own; do install -m 600 $name.key $name.crt postgres/; done
-    chown -R --reference postgres postgres
 "#;
+
+/// PostgreSQL reads only keys that belong to it.
+const INSTALL: &str = "for name in server own; do install -m 600 $name.key $name.crt postgres/; done
+    chown -R --reference postgres postgres";
 
 /// `ann` needs a password, `secure` also TLS, `plain` its absence, and `certified` a certificate.
 const ACCESS: &str = "host all tester 127.0.0.1/32 trust
@@ -47,7 +49,7 @@ impl Postgres {
         let lab = Lab::new();
         let Server { url, port, mut command } = servers::postgres(&lab);
         let folder = lab.path().display();
-        shell(&format!("set -e; cd {folder}; {CERTIFICATES}"));
+        shell(&format!("set -e; cd {folder}; {CERTIFICATES}{INSTALL}"));
         fs::write(lab.path().join("postgres/pg_hba.conf"), ACCESS).unwrap();
 
         if let Some(name) = certificate {
@@ -216,6 +218,73 @@ fn what_psql_requires_of_a_server_is_not_ignored() {
         false,
         &["PGPASSWORD= PGPASSFILE=private ann@127.0.0.1", "PGPASSWORD= plain@127.0.0.1?passfile=public"],
     );
+}
+
+#[test]
+#[ignore = "needs postgres, setpriv, psql"]
+fn an_error_of_postgresql_quotes_neither_its_source_nor_the_password() {
+    let lab = Lab::new();
+    let server = servers::postgres(&lab);
+    let _running = server.start();
+    let psql = format!("{} -XAtq {} -c", program("psql").display(), server.url);
+    wait_for("PostgreSQL", || shell(&format!("{psql} 'SELECT 1' || true")) == "1\n");
+
+    let ran = lab.run(&format!("postgres://tester@127.0.0.1:{}/absent", server.port));
+    ran.assert(2, "database \"absent\" does not exist");
+    assert!(!ran.text.contains("at line"), "{}", ran.text);
+
+    shell(&format!("{psql} \"CREATE ROLE ann LOGIN PASSWORD 'open🐟sesame'\""));
+    let url = server.url.replace("tester", "ann");
+    let ran = lab.ran(&lab.command("", &[&url]).env("PGPASSWORD", "open🐟sesame").output().unwrap());
+    ran.assert(2, "SASLprep prohibits");
+    assert!(!ran.text.contains('🐟'), "{}", ran.text);
+}
+
+#[test]
+#[ignore = "needs mariadbd, mariadb, openssl"]
+fn a_mysql_server_is_trusted_only_if_the_named_authority_has_signed() {
+    let lab = Lab::new();
+    let mut server = servers::mariadb(&lab);
+    let folder = lab.path().display();
+    shell(&format!("set -e; cd {folder}; {CERTIFICATES}"));
+    let users = "CREATE USER secure@localhost IDENTIFIED BY 'hunter2' REQUIRE SSL;
+        CREATE USER certified@localhost IDENTIFIED BY 'hunter2' REQUIRE X509;
+        GRANT ALL ON test.* TO secure@localhost, certified@localhost;\n";
+    fs::write(lab.path().join("users.sql"), users).unwrap();
+    server.command += &format!(" --init-file={folder}/users.sql --ssl-ca={folder}/root.crt");
+    server.command += &format!(" --ssl-cert={folder}/server.crt --ssl-key={folder}/server.key");
+    let _running = server.start();
+
+    // The machine trusts the server, whose certificate is for `localhost`.
+    let run = |case: &str| {
+        let (address, parameters) = case.split_once('?').unwrap();
+        let url = format!("mysql://{address}:{}/test?{parameters}", server.port);
+        let words = "operations=4 --clients 2 --start-timeout 2s --skip-warm-up -m read-committed";
+        let mut command = lab.command(words, &[&url]);
+        command.env("SSL_CERT_FILE", "root.crt").env_remove("SSL_CERT_DIR").env("MYSQL_PWD", "hunter2");
+        lab.ran(&command.output().unwrap())
+    };
+
+    for case in [
+        "secure@127.0.0.1?ssl-ca=root.crt",
+        "secure@localhost?ssl-ca=root.crt&ssl-mode=verify_identity",
+        "secure@localhost?ssl-ca=root.crt&socket=mariadb/socket",
+        "secure@localhost?ssl-mode=verify_ca",
+        "certified@127.0.0.1?ssl-ca=root.crt&ssl-cert=client.crt&ssl-key=client.key",
+    ] {
+        let ran = run(case);
+        assert!(matches!(ran.code, 0 | 4), "{case}: {}", ran.text);
+    }
+    for (case, reason) in [
+        ("secure@127.0.0.1?ssl-ca=other.crt", "UnknownIssuer"),
+        ("secure@localhost?sslca=other.crt&sslmode=VERIFY_IDENTITY", "UnknownIssuer"),
+        ("secure@127.0.0.1?ssl-ca=root.crt&ssl-mode=verify_identity", "not valid for name"),
+        ("secure@127.0.0.1?ssl-mode=verify_ca", "not valid for name"),
+        ("secure@127.0.0.1?ssl-ca=absent.crt", "cannot be used"),
+        ("certified@127.0.0.1?ssl-ca=root.crt", "Access denied"),
+    ] {
+        run(case).assert(2, reason);
+    }
 }
 
 #[test]

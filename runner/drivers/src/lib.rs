@@ -20,6 +20,8 @@ pub mod sql;
 #[cfg(feature = "sqlite")]
 mod sqlite;
 mod template;
+#[cfg(all(feature = "tunnel", unix))]
+mod tunnel;
 
 pub use address::Address;
 
@@ -154,7 +156,7 @@ pub fn without_strings(sql: &str) -> String {
     }
 }
 
-#[cfg(any(all(feature = "postgres", unix), feature = "redis", feature = "etcd", feature = "s3"))]
+#[cfg(any(all(feature = "tunnel", unix), feature = "redis", feature = "etcd", feature = "s3"))]
 #[expect(deprecated, reason = "the other provider adds minutes to a build, for post-quantum algorithms")]
 fn cryptography() -> rustls::crypto::CryptoProvider {
     rustls::crypto::ring::default_provider()

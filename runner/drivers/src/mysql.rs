@@ -1,7 +1,10 @@
 //! MySQL and MariaDB. URLs have the parameters of sqlx, and `MYSQL_PWD` may hold the password.
 
+#[cfg(unix)]
+mod tunnel;
+
 use crate::address::{only_parameters, with_password_of};
-use crate::sql::connection::{self, ErrorKind};
+use crate::sql::connection::{self, ErrorKind, Errors};
 use crate::sql::{self, Access, Connection, MYSQL, Purpose, Settings};
 use crate::{Driver, Isolation};
 use sqlx::ConnectOptions;
@@ -11,6 +14,9 @@ use tribunal_runner::Error;
 use url::Url;
 
 const PASSWORD: &str = "MYSQL_PWD";
+
+const AUTHORITY: [&str; 2] = ["ssl-ca", "sslca"];
+const MODE: [&str; 2] = ["ssl-mode", "sslmode"];
 
 /// Those that sqlx reads.
 const PARAMETERS: &[&str] = &[
@@ -58,22 +64,57 @@ const ACCESS: Access = Access {
 fn complete(mut url: Url) -> Result<Url, String> {
     only_parameters(&url, PARAMETERS)?;
 
-    // sqlx reads the authority's file only in these modes. MySQL's own client takes the first if none is named.
-    let last = |names: [&str; 2]| url.query_pairs().filter(|(name, _)| names.contains(&&**name)).last();
-    if last(["ssl-ca", "sslca"]).is_some() {
-        match last(["ssl-mode", "sslmode"]).map(|(_, mode)| mode.to_ascii_lowercase()).as_deref() {
-            Some("verify_ca" | "verify_identity") => {}
-            Some(_) => return Err("`ssl-ca` needs `ssl-mode=verify_ca` or `ssl-mode=verify_identity`".into()),
-            None => _ = url.query_pairs_mut().append_pair("ssl-mode", "verify_ca"),
+    let has_authority = parameter(&url, AUTHORITY).is_some();
+    let mode = parameter(&url, MODE).map(|mode| mode.to_ascii_lowercase());
+    let implied = match (has_authority, mode.as_deref()) {
+        // As in MySQL's own client.
+        (true, None) => Some("verify_ca"),
+        // Anybody can get a certificate from one of the machine's roots, so only its name proves something.
+        (false, Some("verify_ca")) => Some("verify_identity"),
+        (true, Some("verify_ca" | "verify_identity")) | (false, _) => None,
+        (true, Some(_)) => {
+            return Err("`ssl-ca` needs `ssl-mode=verify_ca` or `ssl-mode=verify_identity`".into());
         }
+    };
+    if let Some(mode) = implied {
+        url.query_pairs_mut().append_pair("ssl-mode", mode);
     }
     Ok(with_password_of(PASSWORD, url))
 }
 
+/// The value that sqlx takes: the last one, in either spelling.
+fn parameter(url: &Url, spellings: [&str; 2]) -> Option<String> {
+    let (_, value) = url.query_pairs().filter(|(name, _)| spellings.contains(&&**name)).last()?;
+    Some(value.into_owned())
+}
+
 fn open(url: &Url, purpose: Purpose) -> Result<Box<dyn Connection>, Error> {
-    let settings = MySqlConnectOptions::from_url(url).map(|settings| settings.pipes_as_concat(false));
+    let options = MySqlConnectOptions::from_url(url).map(|options| options.pipes_as_concat(false));
     let classify = if purpose == Purpose::Script { classify_in_script } else { classify };
-    connection::open::<MySql>(settings, classify, MySqlQueryResult::rows_affected)
+    let errors = Errors { classify, describe: |error| error.to_string() };
+    let connect = |options| connection::open::<MySql>(options, errors, MySqlQueryResult::rows_affected);
+
+    match (options, parameter(url, AUTHORITY)) {
+        #[cfg(unix)]
+        (Ok(options), Some(roots)) => {
+            tunnel::open(options, roots.as_ref(), identity(url).as_ref(), |options| connect(Ok(options)))
+        }
+        #[cfg(not(unix))]
+        (Ok(_), Some(_)) => {
+            let remedy = "write `ssl-mode=verify_identity`, and name the file in SSL_CERT_FILE";
+            Err(Error::Fatal(format!("`ssl-ca` is not supported on this system; {remedy}")))
+        }
+        (options, _) => connect(options),
+    }
+}
+
+/// sqlx reports a certificate without a key, and a key without a certificate.
+#[cfg(unix)]
+fn identity(url: &Url) -> Option<connection::Identity> {
+    Some(connection::Identity {
+        certificate: parameter(url, ["ssl-cert", "sslcert"])?.into(),
+        key: parameter(url, ["ssl-key", "sslkey"])?.into(),
+    })
 }
 
 /// The class of an SQLSTATE says whether the statement was rejected. The general one, `HY000`, does not.

@@ -8,7 +8,7 @@ mod tls;
 mod tunnel;
 
 use crate::address::variable;
-use crate::sql::connection::{self, ErrorKind};
+use crate::sql::connection::{self, ErrorKind, Errors, Identity};
 use crate::sql::{self, Access, Connection, POSTGRES, Pooling, Purpose};
 use crate::{Driver, Isolation};
 use parameters::Parameters;
@@ -16,7 +16,7 @@ use sqlx::ConnectOptions;
 use sqlx::error::DatabaseError;
 use sqlx::postgres::{PgConnectOptions, PgQueryResult, PgSslMode, Postgres};
 use std::path::Path;
-use tls::{Identity, Mode, Roots};
+use tls::{Mode, Roots};
 use tribunal_runner::Error;
 use url::Url;
 
@@ -123,7 +123,10 @@ struct Attempt<'a> {
 impl Attempt<'_> {
     fn connect(&self, options: PgConnectOptions) -> Result<Box<dyn Connection>, Error> {
         let classify = if self.purpose == Purpose::Script { classify_in_script } else { classify };
-        connection::open::<Postgres>(Ok(options), classify, PgQueryResult::rows_affected)
+        // sqlx would add the line of the server's source code, which reads like a line of the script.
+        let errors = Errors { classify, describe: |error| error.message().to_owned() };
+        connection::open::<Postgres>(Ok(options), errors, PgQueryResult::rows_affected)
+            .map_err(|error| error.map(without_password))
     }
 
     fn without_tls(&self) -> Result<Box<dyn Connection>, Error> {
@@ -131,7 +134,7 @@ impl Attempt<'_> {
     }
 
     fn with_tls(&self, mode: Mode) -> Result<Box<dyn Connection>, Error> {
-        let identity = Identity::of(self.parameters).map_err(Error::Fatal)?;
+        let identity = tls::identity(self.parameters).map_err(Error::Fatal)?;
         let mut options = self.options.clone();
 
         options = match Roots::of(self.parameters, mode).map_err(Error::Fatal)? {
@@ -168,6 +171,16 @@ impl Attempt<'_> {
         let remedy = "write `sslrootcert=system`, and name the file in SSL_CERT_FILE";
         Err(Error::Fatal(format!("a file of root certificates is not supported on this system; {remedy}")))
     }
+}
+
+/// sqlx quotes the character of a password that SASLprep prohibits. libpq uses such a password as it is, but sqlx cannot.
+fn without_password(message: &str) -> String {
+    if !message.contains("saslprep password") {
+        return message.into();
+    }
+    "the password has characters that SASLprep prohibits, such as an emoji, which is not supported with SCRAM; choose \
+     another password"
+        .into()
 }
 
 /// A session is known by its statement, because behind a pooler its process changes.

@@ -1,6 +1,6 @@
 //! SQLite, which is built into the program. A file that the run creates is in WAL mode; an existing one keeps its mode.
 
-use crate::sql::connection::{self, ErrorKind};
+use crate::sql::connection::{self, ErrorKind, Errors};
 use crate::sql::{self, Access, BUILT_IN_SQLITE, Connection, Purpose, Settings};
 use crate::{Driver, Isolation};
 use sqlx::error::DatabaseError;
@@ -34,7 +34,8 @@ fn open(file: &Url, _: Purpose) -> Result<Box<dyn Connection>, Error> {
     let is_new = file.to_file_path().is_ok_and(|path| !path.exists());
     let separator = if file.query().is_some() { '&' } else { '?' };
     let url = format!("sqlite://{}{separator}mode=rwc", &file[Position::BeforePath..]);
-    let mut connection = connection::open::<Sqlite>(url.parse(), classify, SqliteQueryResult::rows_affected)?;
+    let errors = Errors { classify, describe: |error| error.to_string() };
+    let mut connection = connection::open::<Sqlite>(url.parse(), errors, SqliteQueryResult::rows_affected)?;
 
     if is_new {
         connection.execute("PRAGMA journal_mode = WAL")?;

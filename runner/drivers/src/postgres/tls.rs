@@ -5,6 +5,7 @@
 
 use super::files;
 use super::parameters::Parameters;
+use crate::sql::connection::Identity;
 use std::path::PathBuf;
 
 /// The values of `sslmode`.
@@ -24,13 +25,6 @@ pub(super) enum Roots {
     Anybody,
     System,
     File(PathBuf),
-}
-
-/// The files of a client's certificate.
-#[derive(Debug)]
-pub(super) struct Identity {
-    pub(super) certificate: PathBuf,
-    pub(super) key: PathBuf,
 }
 
 impl Mode {
@@ -96,17 +90,15 @@ impl Roots {
     }
 }
 
-impl Identity {
-    /// # Errors
-    /// If there is a certificate, but its key is missing or others can read it.
-    pub(super) fn of(parameters: &Parameters) -> Result<Option<Self>, String> {
-        let Some(certificate) = files::existing(parameters, "sslcert", "postgresql.crt") else {
-            return Ok(None);
-        };
-        match files::existing(parameters, "sslkey", "postgresql.key") {
-            Some(key) if files::is_private(&key, true) => Ok(Some(Self { certificate, key })),
-            Some(_) => Err("others have access to the key of the client certificate; use `chmod 600`".into()),
-            None => Err("the key of the client certificate does not exist; name it with `sslkey`".into()),
-        }
+/// # Errors
+/// If there is a certificate, but its key is missing or others can read it.
+pub(super) fn identity(parameters: &Parameters) -> Result<Option<Identity>, String> {
+    let Some(certificate) = files::existing(parameters, "sslcert", "postgresql.crt") else {
+        return Ok(None);
+    };
+    match files::existing(parameters, "sslkey", "postgresql.key") {
+        Some(key) if files::is_private(&key, true) => Ok(Some(Identity { certificate, key })),
+        Some(_) => Err("others have access to the key of the client certificate; use `chmod 600`".into()),
+        None => Err("the key of the client certificate does not exist; name it with `sslkey`".into()),
     }
 }

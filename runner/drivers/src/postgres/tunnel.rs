@@ -1,26 +1,13 @@
-//! A TLS connection to a server that is verified against one file of root certificates.
-//!
-//! sqlx cannot do that. It always trusts the system's roots too, cannot leave the name unchecked, and takes no
-//! connection that somebody else has made. So the driver does the handshake, and relays between the server and a
-//! Unix socket in a private folder, to which sqlx connects.
+//! PostgreSQL's part of a [tunnel](crate::tunnel). TLS begins before the protocol, so sqlx needs to know nothing of it.
 
 use super::parameters::Parameters;
-use super::tls::{Identity, Mode};
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
-use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
-use std::io;
-use std::os::unix::fs::PermissionsExt;
+use super::tls::Mode;
+use crate::sql::connection::Identity;
+use crate::tunnel::{self, Connector};
 use std::path::Path;
-use std::sync::Arc;
 use tempfile::TempDir;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpStream, UnixListener};
-use tokio_rustls::TlsConnector;
+use tokio::io::{AsyncReadExt, AsyncWriteExt, copy_bidirectional};
+use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
 use tribunal_runner::Error;
 
@@ -38,149 +25,26 @@ pub(super) fn open(
     roots: &Path,
     identity: Option<&Identity>,
 ) -> Result<TempDir, Error> {
-    let config = config(roots, mode, identity)
-        .map_err(|error| Error::Fatal(format!("the files for TLS cannot be used: {error}")))?;
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_io().build().map_err(Error::unknown)?;
-    let mut server = runtime.block_on(handshake(parameters, port, config))?;
+    let connector = Connector::new(parameters.server_name(), roots, mode == Mode::VerifyFull, identity)?;
+    let runtime = tunnel::runtime()?;
+    let mut server = runtime.block_on(handshake(parameters, port, connector))?;
 
-    let private = PermissionsExt::from_mode(0o700);
-    let folder = tempfile::Builder::new().permissions(private).tempdir().map_err(Error::unknown)?;
-    let socket = folder.path().join(format!(".s.PGSQL.{port}"));
-    let listener = runtime.block_on(async { UnixListener::bind(socket) }).map_err(Error::unknown)?;
-
-    // When either side fails, the other one sees its connection closed.
-    let relay = async move {
-        let (mut client, _) = listener.accept().await?;
-        drop(listener);
-        tokio::io::copy_bidirectional(&mut client, &mut server).await
-    };
-    std::thread::Builder::new().spawn(move || runtime.block_on(relay)).map_err(Error::unknown)?;
-    Ok(folder)
+    tunnel::listen(runtime, &format!(".s.PGSQL.{port}"), async move |mut client| {
+        copy_bidirectional(&mut client, &mut server).await.map(drop)
+    })
 }
 
 async fn handshake(
     parameters: &Parameters,
     port: u16,
-    config: ClientConfig,
+    connector: Connector,
 ) -> Result<TlsStream<TcpStream>, Error> {
-    let name = ServerName::try_from(parameters.server_name().to_owned())
-        .map_err(|_| Error::Fatal("no certificate can have this host name".into()))?;
-
     let mut stream = TcpStream::connect((parameters.server(), port)).await.map_err(Error::unknown)?;
     stream.set_nodelay(true).map_err(Error::unknown)?;
     stream.write_all(SSL_REQUEST.map(u32::to_be_bytes).as_flattened()).await.map_err(Error::unknown)?;
     match stream.read_u8().await.map_err(Error::unknown)? {
-        b'S' => {}
-        b'N' => return Err(Error::Fatal("the server does not support TLS".into())),
-        _ => return Err(Error::unknown("the server did not answer the request for TLS")),
+        b'S' => connector.connect(stream).await,
+        b'N' => Err(Error::Fatal("the server does not support TLS".into())),
+        _ => Err(Error::unknown("the server did not answer the request for TLS")),
     }
-
-    TlsConnector::from(Arc::new(config)).connect(name, stream).await.map_err(|error| match error.kind() {
-        io::ErrorKind::InvalidData => Error::Fatal(format!("the TLS handshake failed: {error}")),
-        _ => Error::unknown(error),
-    })
-}
-
-fn config(
-    roots: &Path,
-    mode: Mode,
-    identity: Option<&Identity>,
-) -> Result<ClientConfig, Box<dyn std::error::Error>> {
-    let certificates = |path| CertificateDer::pem_file_iter(path)?.collect::<Result<Vec<_>, _>>();
-    let provider = crate::cryptography();
-
-    let (own, intermediates) = certificates(roots)?.into_iter().partition(is_self_issued);
-    let mut verifier = Verifier {
-        roots: RootCertStore::empty(),
-        own,
-        intermediates,
-        checks_name: mode == Mode::VerifyFull,
-        algorithms: provider.signature_verification_algorithms,
-    };
-    verifier.roots.add_parsable_certificates(verifier.own.iter().cloned());
-
-    let builder = ClientConfig::builder_with_provider(Arc::new(provider))
-        .with_safe_default_protocol_versions()?
-        .dangerous()
-        .with_custom_certificate_verifier(Arc::new(verifier));
-    Ok(match identity {
-        Some(Identity { certificate, key }) => {
-            builder.with_client_auth_cert(certificates(certificate)?, PrivateKeyDer::from_pem_file(key)?)?
-        }
-        None => builder.with_no_client_auth(),
-    })
-}
-
-/// For libpq, only such a certificate ends a chain. Those that webpki can parse only as roots are of version 1.
-fn is_self_issued(certificate: &CertificateDer<'_>) -> bool {
-    webpki::EndEntityCert::try_from(certificate).ok().is_none_or(|parsed| parsed.subject() == parsed.issuer())
-}
-
-#[derive(Debug)]
-struct Verifier {
-    roots: RootCertStore,
-    /// The certificates of the roots, and the others of their file.
-    own: Vec<CertificateDer<'static>>,
-    intermediates: Vec<CertificateDer<'static>>,
-    checks_name: bool,
-    algorithms: WebPkiSupportedAlgorithms,
-}
-
-impl ServerCertVerifier for Verifier {
-    fn verify_server_cert(
-        &self,
-        certificate: &CertificateDer<'_>,
-        intermediates: &[CertificateDer<'_>],
-        name: &ServerName<'_>,
-        _: &[u8],
-        now: UnixTime,
-    ) -> Result<ServerCertVerified, rustls::Error> {
-        let parsed = ParsedCertificate::try_from(certificate)?;
-        let chain = [intermediates, &self.intermediates].concat();
-
-        match verify_server_cert_signed_by_trust_anchor(
-            &parsed,
-            &self.roots,
-            &chain,
-            now,
-            self.algorithms.all,
-        ) {
-            // A server often has a self-signed certificate, which is its own root. Its dates have been checked by now.
-            Err(error) if is_of_authority(&error) && self.own.contains(certificate) => {}
-            verified => verified?,
-        }
-        if self.checks_name {
-            verify_server_name(&parsed, name)?;
-        }
-        Ok(ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls12_signature(message, certificate, signature, &self.algorithms)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls13_signature(message, certificate, signature, &self.algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.algorithms.supported_schemes()
-    }
-}
-
-/// Whether a server's certificate was refused for being that of an authority.
-fn is_of_authority(error: &rustls::Error) -> bool {
-    let rustls::Error::InvalidCertificate(CertificateError::Other(other)) = error else { return false };
-    matches!(other.0.downcast_ref(), Some(webpki::Error::CaUsedAsEndEntity))
 }

@@ -11,20 +11,32 @@ use tribunal_runner::Error;
 /// A variant of [`Error`].
 pub(crate) type ErrorKind = fn(String) -> Error;
 
-/// What an error of the server means.
-pub(crate) type Classify = fn(&dyn DatabaseError) -> ErrorKind;
+/// How to report an error of the server.
+#[derive(Clone, Copy)]
+pub(crate) struct Errors {
+    pub(crate) classify: fn(&dyn DatabaseError) -> ErrorKind,
+    pub(crate) describe: fn(&dyn DatabaseError) -> String,
+}
+
+/// The files of a client's certificate.
+#[cfg(any(feature = "postgres", all(feature = "mysql", unix)))]
+#[derive(Debug)]
+pub(crate) struct Identity {
+    pub(crate) certificate: std::path::PathBuf,
+    pub(crate) key: std::path::PathBuf,
+}
 
 struct Sqlx<D: Database> {
     connection: D::Connection,
     runtime: Runtime,
-    classify: Classify,
+    errors: Errors,
     rows_affected: fn(&D::QueryResult) -> u64,
 }
 
 /// Opens a connection of sqlx.
 pub(crate) fn open<D: Database>(
     options: Result<<D::Connection as sqlx::Connection>::Options, sqlx::Error>,
-    classify: Classify,
+    errors: Errors,
     rows_affected: fn(&D::QueryResult) -> u64,
 ) -> Result<Box<dyn Connection>, Error>
 where
@@ -35,8 +47,8 @@ where
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::unknown)?;
     let connection = options.and_then(|options| runtime.block_on(options.connect()));
-    let connection = connection.map_err(|error| meaning(&error, classify))?;
-    Ok(Box::new(Sqlx::<D> { connection, runtime, classify, rows_affected }))
+    let connection = connection.map_err(|error| meaning(&error, errors))?;
+    Ok(Box::new(Sqlx::<D> { connection, runtime, errors, rows_affected }))
 }
 
 impl<D: Database> Connection for Sqlx<D>
@@ -48,12 +60,12 @@ where
     fn query(&mut self, statement: &str) -> Result<Vec<Row>, Error> {
         let rows = self.runtime.block_on(self.connection.fetch_all(AssertSqlSafe(statement)));
         let texts = |row: &D::Row| (0..row.len()).map(|column| row.try_get_unchecked(column)).collect();
-        rows.and_then(|rows| rows.iter().map(texts).collect()).map_err(|error| meaning(&error, self.classify))
+        rows.and_then(|rows| rows.iter().map(texts).collect()).map_err(|error| meaning(&error, self.errors))
     }
 
     fn execute(&mut self, statement: &str) -> Result<u64, Error> {
         let result = self.runtime.block_on(self.connection.execute(AssertSqlSafe(statement)));
-        result.map(|result| (self.rows_affected)(&result)).map_err(|error| meaning(&error, self.classify))
+        result.map(|result| (self.rows_affected)(&result)).map_err(|error| meaning(&error, self.errors))
     }
 
     fn is_lost(&mut self) -> bool {
@@ -65,9 +77,9 @@ where
     }
 }
 
-fn meaning(error: &sqlx::Error, classify: Classify) -> Error {
+fn meaning(error: &sqlx::Error, errors: Errors) -> Error {
     match error {
-        sqlx::Error::Database(error) => classify(&**error)(error.to_string()),
+        sqlx::Error::Database(error) => (errors.classify)(&**error)((errors.describe)(&**error)),
         sqlx::Error::Configuration(error) => Error::Fatal(error.to_string()),
         // Only ASCII is written.
         sqlx::Error::ColumnDecode { .. } => Error::Impossible(error.to_string()),
