@@ -147,7 +147,7 @@ impl Reader<'_> {
                 continue;
             }
             if name == rules::TABLE {
-                rules = rules::read(value).map_err(|(at, what)| self.at(at, &what))?;
+                rules = rules::read(value, Path::new(&self.file)).map_err(|(at, what)| self.at(at, &what))?;
                 continue;
             }
             if name == READ {

@@ -21,6 +21,7 @@ use super::Failure;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, WarningArgs, model_parser};
 use crate::batch::{Folders, Reading, Work, in_order};
 use crate::console::{Console, Output, file};
+use crate::inputs::Input;
 use crate::job_warnings::{Denied, SharedFiles, undecided};
 use crate::progress::Progress;
 use crate::report::{Exit, Look, Piece, Problem, ReportFormat, Tally, Warning, WarningKind};
@@ -298,6 +299,12 @@ pub(super) fn try_all(
     }
     args.results.output.beside.clone_from(&args.checkpoint);
     args.results.make_folder()?;
+    if args.folders.join
+        && let Some(Input::Joined(joined)) =
+            inputs::expand(histories, args.folders, &args.results.output).next()
+    {
+        joined.extend_rules(&mut console.rules);
+    }
     let pace = Pace::new(args.limits.timeout, args.total_timeout);
     let rounds = args
         .retry_unknown

@@ -1,7 +1,10 @@
 //! The `[[history]]` tables of `tribunal.toml`: the models, bounds and known violations, by a pattern of names.
 
-use glob::{MatchOptions, Pattern};
+mod names;
+
+use names::{NamePattern, Project};
 use std::fmt::Display;
+use std::path::Path;
 use std::str::FromStr;
 use std::sync::Arc;
 use toml::Spanned;
@@ -14,14 +17,16 @@ pub(super) const TABLE: &str = "history";
 type Error = (usize, String);
 type Value<'a> = Spanned<DeValue<'a>>;
 
-pub(super) fn read(tables: &Value<'_>) -> Result<Vec<Rule>, Error> {
+/// The entries of the configuration in `file`.
+pub(super) fn read(tables: &Value<'_>, file: &Path) -> Result<Vec<Rule>, Error> {
+    let project = Project::around(file);
     match tables.get_ref() {
-        DeValue::Array(tables) => tables.iter().map(rule).collect(),
+        DeValue::Array(tables) => tables.iter().map(|table| rule(table, &project)).collect(),
         _ => Err(at(tables, "write each entry as [[history]], with two brackets")),
     }
 }
 
-fn rule(table: &Value<'_>) -> Result<Rule, Error> {
+fn rule(table: &Value<'_>, project: &Project) -> Result<Rule, Error> {
     let DeValue::Table(entries) = table.get_ref() else { return Err(at(table, "expected a table")) };
 
     let (mut name, mut reason) = (None, "");
@@ -59,10 +64,10 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
     }
 
     let source = text(name)?;
-    let pattern = Pattern::new(source.trim_start_matches("./")).map_err(|error| at(name, error.msg))?;
+    let pattern = NamePattern::new(source, project.clone()).map_err(|error| at(name, error.msg))?;
     Ok(Rule {
         pattern: source.into(),
-        matches: Arc::new(move |name| matches(&pattern, name)),
+        matches: Arc::new(move |name| pattern.matches(name)),
         models: checked,
         violates,
         adds_violated: true,
@@ -71,18 +76,6 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
         tolerates_unknown,
         denies_warnings,
         allowed,
-    })
-}
-
-/// Whether the pattern fits the end of `PATH#NAME` or of `PATH`. So it does not matter how the folder above is spelt.
-fn matches(pattern: &Pattern, name: &str) -> bool {
-    let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
-    let mut ends = name.match_indices('#').map(|(at, _)| at).chain([name.len()]);
-
-    ends.any(|end| {
-        let separators = name[..end].match_indices(|c| c == '#' || std::path::is_separator(c));
-        let mut starts = separators.map(|(at, _)| at + 1).chain([0]);
-        starts.any(|start| pattern.matches_with(&name[start..end], options))
     })
 }
 
@@ -109,21 +102,4 @@ fn flag(value: &Value<'_>) -> Result<bool, Error> {
 
 fn at<T>(place: &Spanned<T>, what: impl Into<String>) -> Error {
     (place.span().start, what.into())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_pattern_fits_whole_parts_at_the_end_of_a_name() {
-        let fits = |pattern| matches(&Pattern::new(pattern).unwrap(), "./runs/cache/é-1.jsonl#slow");
-
-        for pattern in ["é-?.jsonl", "cache/*", "runs/**/*.jsonl", "*.jsonl#slow", "slow", "*"] {
-            assert!(fits(pattern), "{pattern}");
-        }
-        for pattern in ["1.jsonl", "runs/*", "cache", "*.jsonl#fast", "low", "CACHE/*", ""] {
-            assert!(!fits(pattern), "{pattern}");
-        }
-    }
 }

@@ -2,13 +2,15 @@
 
 use super::{Folder, Input, Timer};
 use crate::host::Stdin;
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tribunal_checker::advice::Notice;
 use tribunal_formats::{FormatError, Join, ReadOptions, Recording};
+use tribunal_pipeline::Rule;
 
 #[derive(Debug)]
 pub(crate) struct Joined {
@@ -36,6 +38,32 @@ impl Joined {
         }
         let name = Join::name(&Vec::from_iter(paths.iter().map(|path| path.to_string_lossy().into_owned())));
         Input::Joined(Arc::new(Self { name, inputs, folders }))
+    }
+
+    /// The paths of its files, and of their folders.
+    fn members(&self) -> BTreeSet<String> {
+        let mut members = BTreeSet::from_iter(self.folders.iter().map(|folder| folder.name()));
+        for file in self.inputs.iter().map(Input::name) {
+            members.extend(Path::new(&file).parent().map(|folder| folder.display().to_string()));
+            members.insert(file);
+        }
+        members
+    }
+
+    /// Lets each rule apply to the joined history if it applies to one of its files or folders.
+    pub(crate) fn extend_rules(&self, rules: &mut [Rule]) {
+        let members = Arc::new(self.members());
+        for rule in rules {
+            let matches = Arc::clone(&rule.matches);
+            let members = Arc::clone(&members);
+            let joined = self.name.clone();
+            rule.matches = Arc::new(move |name| {
+                // Joined files may hold several histories, which are called `#NAME` in each of them.
+                let part =
+                    name.strip_prefix(&joined).filter(|part| part.starts_with('#')).unwrap_or_default();
+                matches(name) || members.iter().any(|member| matches(&format!("{member}{part}")))
+            });
+        }
     }
 
     /// The records of all files.

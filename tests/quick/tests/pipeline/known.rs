@@ -97,3 +97,47 @@ fn a_wrong_entry_is_an_error_with_its_place() {
         assert!(ran.code == 2 && ran.err.contains(&format!("tribunal.toml:{error}")), "{}", ran.err);
     }
 }
+
+#[test]
+fn an_entry_applies_however_a_path_is_spelt_and_to_all_that_is_joined() {
+    let project = folder(&[]);
+    let night = project.path().join("logs/leader/night");
+    std::fs::create_dir_all(&night).unwrap();
+    for client in 0..5 {
+        let write = format!(r#"{{"process":{client},"f":"write","value":{client},"start":0,"end":9}}"#);
+        std::fs::write(night.join(format!("{client}.jsonl")), write).unwrap();
+    }
+
+    let applies = |pattern: &str, from: &str, arguments: &str| {
+        let config =
+            format!("[check]\nmodel = 'fifo'\n[[history]]\nname = '{pattern}'\nmodel = 'sequential'");
+        std::fs::write(project.path().join("tribunal.toml"), config).unwrap();
+        let up = "../".repeat(from.split_terminator('/').count());
+        let command = format!("check --config {up}tribunal.toml --format jsonl {arguments}");
+        let ran = run_in(&project.path().join(from), &Vec::from_iter(command.split(' ')));
+        models(&ran) == ["sequential"]
+    };
+
+    let absolute = night.display().to_string();
+    for (from, night) in [
+        ("", "logs/leader/night"),
+        ("", "./logs//leader/./night/"),
+        ("", "logs/leader/night/../night/."),
+        ("", &absolute),
+        ("logs/leader", "night"),
+        ("logs/leader/night", "."),
+    ] {
+        let files = Vec::from_iter((0..5).map(|client| format!("{night}/{client}.jsonl")));
+        for pattern in ["leader/night/2.*", "./leader//night/2.jsonl", "logs/**/2.jsonl"] {
+            assert!(applies(pattern, from, &files[2]), "{pattern}, {night}");
+        }
+
+        for joined in [night.to_owned(), files[1..3].join(" "), files.join(" ")] {
+            let arguments = format!("--join {joined}");
+            for pattern in ["leader/*", "leader/night/", "night/2.jsonl"] {
+                assert!(applies(pattern, from, &arguments), "{pattern}, {arguments}");
+            }
+            assert!(!applies("follower/*", from, &arguments), "{arguments}");
+        }
+    }
+}
