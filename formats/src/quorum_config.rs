@@ -55,6 +55,8 @@ pub struct QuorumConfig {
     pub old: Option<Subject>,
     /// For a product: the zone of each replica, or none at all.
     pub zones: Vec<String>,
+    /// For a change of a product: the zones before it.
+    pub old_zones: Vec<String>,
     /// The workload, if a read fraction is given.
     pub workload: Option<Workload>,
     /// What must be met.
@@ -89,8 +91,9 @@ pub fn decode(value: &Value) -> Result<QuorumConfig, QuorumError> {
     let value = value.clone().with_whole_numbers();
     let Some([old, new]) = change::split(&value)? else { return decode_one(&value) };
 
-    let old = decode_one(&old).map_err(|error| error.of("old"))?.subject;
-    Ok(QuorumConfig { old: Some(old), ..decode_one(&new).map_err(|error| error.of("new"))? })
+    let old = decode_one(&old).map_err(|error| error.of("old"))?;
+    let new = decode_one(&new).map_err(|error| error.of("new"))?;
+    Ok(QuorumConfig { old: Some(old.subject), old_zones: old.zones, ..new })
 }
 
 fn decode_one(value: &Value) -> Result<QuorumConfig, QuorumError> {
@@ -121,7 +124,17 @@ fn decode_one(value: &Value) -> Result<QuorumConfig, QuorumError> {
             (demands::requirements(&top, Some(system))?, stale::decode(&top, system)?)
         }
     };
-    Ok(QuorumConfig { subject, old: None, zones, workload, require, down, fail_p, staleness })
+    Ok(QuorumConfig {
+        subject,
+        old: None,
+        zones,
+        old_zones: Vec::new(),
+        workload,
+        require,
+        down,
+        fail_p,
+        staleness,
+    })
 }
 
 #[cfg(test)]

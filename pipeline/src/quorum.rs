@@ -69,9 +69,7 @@ pub fn evaluate(
     let work = Work { limits: Limits::within(request.timeout), on_step };
 
     let change = match &config.old {
-        Some(old) => {
-            Some(work.step("checking the change", |limits| check_change(old, &config.subject, limits))?)
-        }
+        Some(old) => Some(work.step("checking the change", |limits| check_change(old, config, limits))?),
         None => None,
     };
     let mut result = evaluate_subject(config, change.as_ref(), request, &work)?;
@@ -87,9 +85,11 @@ pub fn evaluate(
     Ok(result)
 }
 
-fn check_change(old: &Subject, new: &Subject, limits: &Limits) -> Result<Change, QuorumError> {
-    match (old, new) {
-        (Subject::Product(old), Subject::Product(new)) => Change::of_products([old, new], limits),
+fn check_change(old: &Subject, config: &QuorumConfig, limits: &Limits) -> Result<Change, QuorumError> {
+    match (old, &config.subject) {
+        (Subject::Product(old), Subject::Product(new)) => {
+            Change::of_products([old, new], [&config.old_zones, &config.zones], limits)
+        }
         (Subject::System { system: old, rules: old_rules }, Subject::System { system: new, rules })
             if discriminant(&old_rules.protocol) == discriminant(&rules.protocol) =>
         {

@@ -2,16 +2,17 @@
 //!
 //! Both may be safe while the change is not. Clients and servers switch one by one, so for a while both kinds of quorum are in use.
 //! And a write stays on its old quorum until something copies it. So every pair of quorums that must meet within one configuration
-//! must also meet across the two. Replicas of the same name are the same replica.
+//! must also meet across the two. Replicas of the same name are the same replica, unless their zones differ.
 
 use crate::caveats::Side;
 use crate::check::{Check, Judgement, Verdict, Witness};
-use crate::error::{Limits, QuorumError};
+use crate::error::{Limits, QuorumError, Stopped};
 use crate::formula::Formula;
 use crate::protocol::{MembershipChange, Protocol, Rules, judge, meeting_check};
 use crate::set::ReplicaSet;
-use crate::system::QuorumSystem;
+use crate::system::{QuorumSystem, Replica};
 
+pub(crate) mod interim;
 pub(crate) mod plan;
 
 use plan::{Controls, Setting};
@@ -32,8 +33,8 @@ pub struct Change {
     pub mixed: Verdict,
     /// The checks of all three.
     pub judgement: Judgement,
-    /// If only the mixture is unsafe: a safe way from the old configuration to the new one.
-    pub steps: Vec<String>,
+    /// If only the mixture is unsafe: a safe way from the old configuration to the new one, or why none is known.
+    pub steps: Result<Vec<String>, Stopped>,
     /// Each continues "assumes that".
     pub assumptions: Vec<&'static str>,
 }
@@ -62,7 +63,7 @@ impl Change {
             };
             let controls =
                 Controls { settings: joint_settings(&scheme, &before, &after), replication: None, copy };
-            plan::find(&scheme, &controls, limits).unwrap_or_default()
+            plan::find(&scheme, &controls, limits).map(Option::unwrap_or_default)
         };
         Ok(union.change(alone, scheme.mixed(&before, &after, limits), steps))
     }
@@ -155,18 +156,9 @@ impl Scheme {
     }
 
     fn across(&self, conflict: &Conflict, ages: [(&str, &Quorums); 2], limits: &Limits) -> Check {
-        let [first, second] = [0, 1].map(|i| format!("{} {}", ages[i].0, self.role(conflict.sides[i])));
         let quorums = [0, 1].map(|i| ages[i].1.of(conflict.sides[i]));
-        let id = format!("{first} {second}").replace(' ', "-");
-        let rule = format!("every {first} quorum meets every {second} quorum");
-
-        if let Some(idle) = quorums.iter().position(|quorums| quorums.is_quorum(&ReplicaSet::new())) {
-            let note = format!("the {} quorums need none of the replicas", [first, second][idle]);
-            return Check { note: Some(note), ..Check::new(&id, &rule, conflict.prevents, Ok(false)) };
-        }
-
-        let mut check = meeting_check(&id, &rule, conflict.prevents, [&first, &second], quorums, limits);
-        if check.exact == Ok(false) {
+        let mut check = self.meeting(conflict, ages.map(|(age, _)| age), quorums, limits);
+        if check.witness.is_some() {
             let note = if ages[0].0 == "old" && conflict.sides[0] == Side::Write {
                 "the risk remains after the change, while any write is only on its old quorum"
             } else {
@@ -176,6 +168,35 @@ impl Scheme {
         }
         check
     }
+
+    /// Whether the quorums of the two sides of a conflict meet. `ages` name their configurations.
+    fn meeting(
+        &self,
+        conflict: &Conflict,
+        ages: [&str; 2],
+        quorums: [&Formula; 2],
+        limits: &Limits,
+    ) -> Check {
+        let [first, mut second] = [0, 1].map(|i| format!("{} {}", ages[i], self.role(conflict.sides[i])));
+        // A counterexample lists its quorums by these names.
+        if first == second {
+            second.insert_str(0, "other ");
+        }
+        let id = format!("{first} {second}").replace(' ', "-");
+        let rule = format!("every {first} quorum meets every {second} quorum");
+
+        if let Some(idle) = quorums.iter().position(|quorums| quorums.is_quorum(&ReplicaSet::new())) {
+            let note = format!("the {} quorums need none of the replicas", [first, second][idle]);
+            return Check { note: Some(note), ..Check::new(&id, &rule, conflict.prevents, Ok(false)) };
+        }
+        meeting_check(&id, &rule, conflict.prevents, [&first, &second], quorums, limits)
+    }
+}
+
+/// The old zone of a replica that the new system has in another one. There it is another machine, which starts without data.
+pub(crate) fn left_zone(old: &Replica, new: &QuorumSystem) -> Option<String> {
+    let namesake = new.replicas().iter().find(|other| other.name == old.name)?;
+    old.zone.clone().filter(|zone| namesake.zone.as_ref().is_some_and(|other| other != zone))
 }
 
 /// The replicas of two systems. The new ones keep their numbers.
@@ -190,10 +211,15 @@ impl Union {
         let mut replicas = new.replicas().to_vec();
         let mut of_old = Vec::new();
         for replica in old.replicas() {
+            let mut replica = replica.clone();
+            if let Some(zone) = left_zone(&replica, new) {
+                replica.name = format!("{}@{zone}", replica.name);
+            }
+
             let number =
                 replicas.iter().position(|other| other.name == replica.name).unwrap_or(replicas.len());
             if number == replicas.len() {
-                replicas.push(replica.clone());
+                replicas.push(replica);
             }
             of_old.push(number);
         }
@@ -211,7 +237,7 @@ impl Union {
         &self,
         [mut old, new]: [Judgement; 2],
         mixed: Vec<Check>,
-        steps: impl FnOnce() -> Vec<String>,
+        steps: impl FnOnce() -> Result<Vec<String>, Stopped>,
     ) -> Change {
         for witness in old.checks.iter_mut().filter_map(|check| check.witness.as_mut()) {
             self.renumber(witness);
@@ -234,7 +260,7 @@ impl Union {
             new: new.verdict,
             mixed: mixed.verdict,
             judgement: Judgement::of(checks),
-            steps: if needs_steps { steps() } else { Vec::new() },
+            steps: if needs_steps { steps() } else { Ok(Vec::new()) },
             assumptions: vec![EARLIER_CHANGES],
         }
     }

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::Scheme;
 use crate::caveats::Side;
-use crate::error::Limits;
+use crate::error::{Limits, Stopped};
 use crate::formula::Formula;
 use crate::intersect::disjoint_quorums;
 
@@ -50,8 +50,16 @@ struct Plan {
     copies_after: bool,
 }
 
-/// The instructions of a shortest safe plan, or `None` if none was shown to be safe.
-pub(crate) fn find(scheme: &Scheme, controls: &Controls, limits: &Limits) -> Option<Vec<String>> {
+/// The instructions of the shortest plan that was shown to be safe, or `None` if no plan is safe.
+///
+/// # Errors
+///
+/// If none was shown to be safe, and the limits left one undecided.
+pub(crate) fn find(
+    scheme: &Scheme,
+    controls: &Controls,
+    limits: &Limits,
+) -> Result<Option<Vec<String>>, Stopped> {
     let mut plans = Vec::new();
     for (copies_before, copies_after) in [(false, false), (false, true), (true, false), (true, true)] {
         for read in 0..controls.settings[0].len() {
@@ -64,7 +72,10 @@ pub(crate) fn find(scheme: &Scheme, controls: &Controls, limits: &Limits) -> Opt
     plans.sort_by_key(|(instructions, _)| instructions.len());
 
     let mut checker = PlanChecker { scheme, controls, limits, known: FxHashMap::default() };
-    plans.into_iter().find(|(_, plan)| checker.is_safe(plan)).map(|(instructions, _)| instructions)
+    if let Some((instructions, _)) = plans.into_iter().find(|(_, plan)| checker.is_safe(plan)) {
+        return Ok(Some(instructions));
+    }
+    checker.known.into_values().find_map(Result::err).map_or(Ok(None), Err)
 }
 
 fn instructions(plan: &Plan, controls: &Controls) -> Vec<String> {
@@ -91,7 +102,7 @@ struct PlanChecker<'a> {
     controls: &'a Controls,
     limits: &'a Limits,
     /// The plans share most of their pairs.
-    known: FxHashMap<[Choice; 2], bool>,
+    known: FxHashMap<[Choice; 2], Result<bool, Stopped>>,
 }
 
 impl PlanChecker<'_> {
@@ -137,10 +148,31 @@ impl PlanChecker<'_> {
         let [a, b] = pair.map(|choice| Side::BOTH[choice.side]);
         let must_meet =
             self.scheme.conflicts.iter().any(|conflict| [[a, b], [b, a]].contains(&conflict.sides));
-        !must_meet
-            || *self
-                .known
-                .entry(pair)
-                .or_insert_with(|| disjoint_quorums(first, second, self.limits) == Ok(None))
+        let meet = || disjoint_quorums(first, second, self.limits).map(|disjoint| disjoint.is_none());
+        !must_meet || *self.known.entry(pair).or_insert_with(meet) == Ok(true)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::change::STALE_READS;
+    use crate::system::{QuorumSystem, Replica};
+    use std::time::Duration;
+
+    #[test]
+    fn the_time_limit_is_not_taken_for_the_lack_of_a_plan() {
+        let system = QuorumSystem::from_votes(vec![Replica::new("a")], &[1], 1, 1).unwrap();
+        let setting = |_| Setting {
+            instruction: "wait for a".to_owned(),
+            before: Some(system.reads().clone()),
+            after: Some(system.reads().clone()),
+        };
+        let settings = Side::BOTH.map(|_| [OLD, NEW].map(setting).into());
+        let controls = Controls { settings, replication: None, copy: "copy" };
+        let scheme = Scheme { roles: ["read", "write"], conflicts: &[STALE_READS] };
+
+        assert_eq!(find(&scheme, &controls, &Limits::default()), Ok(Some(Vec::new())));
+        assert_eq!(find(&scheme, &controls, &Limits::within(Duration::ZERO)), Err(Stopped::Timeout));
     }
 }

@@ -87,7 +87,7 @@ pub struct Level {
 
 impl Level {
     /// Whether both wait for the same replicas: the coordinator's data centre matters to the local levels only.
-    fn same(&self, other: &Self) -> bool {
+    pub(super) fn same(&self, other: &Self) -> bool {
         self.level == other.level && (!self.level.is_local() || self.centre == other.centre)
     }
 }

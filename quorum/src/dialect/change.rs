@@ -3,12 +3,13 @@
 //! Where a product counts its replicas, the smaller of the two sets is part of the larger one.
 
 use super::cassandra::{self, Cassandra, ConsistencyLevel, Level};
-use super::{Dialect, Kafka, Mongodb, Riak, WriteConcern, choose, judge, kafka};
+use super::{Dialect, Elasticsearch, Kafka, Mongodb, Riak, WriteConcern, choose, judge, kafka, plural};
 use crate::caveats::Side;
+use crate::change::interim::{Interims, Stage};
 use crate::change::plan::{self, Controls, Setting};
-use crate::change::{Change, LOST_COMMITS, Quorums, STALE_READS, Scheme, TWO_LEADERS, Union};
-use crate::check::{Check, Judgement};
-use crate::error::{Limits, QuorumError};
+use crate::change::{Change, LOST_COMMITS, Quorums, STALE_READS, Scheme, TWO_LEADERS, Union, left_zone};
+use crate::check::{Check, Judgement, Verdict};
+use crate::error::{Limits, QuorumError, Stopped};
 use crate::formula::Formula;
 use crate::system::QuorumSystem;
 
@@ -20,15 +21,46 @@ const VNODES: &str = "the keyspace uses vnodes; with tablets, ScyllaDB copies th
 /// Cassandra and Riak settle concurrent writes afterwards, so only reads must meet writes.
 const LEADERLESS: Scheme = Scheme { roles: ["read", "write"], conflicts: &[STALE_READS] };
 
+/// For products with one kind of quorum.
+const ELECTIONS: Scheme = Scheme { roles: ["election", "commit"], conflicts: &[TWO_LEADERS] };
+
+/// What a product needs before it accepts a change.
+struct Precondition {
+    step: &'static str,
+    /// The same for a change that needs no steps.
+    assumption: &'static str,
+}
+
+/// MongoDB's manual, "replSetReconfig", "Global Write Concern".
+const DEFAULT_WRITE_CONCERN: Precondition = Precondition {
+    step: "set a default write concern with setDefaultRWConcern, or MongoDB 5.0 and later refuse to change the implicit one",
+    assumption: "setDefaultRWConcern has set a default write concern; MongoDB 5.0 and later refuse to change the implicit one",
+};
+
+/// ZooKeeper Administrator's Guide, "Cluster Options", standaloneEnabled.
+const REPLICATED_MODE: Precondition = Precondition {
+    step: "restart each server with standaloneEnabled=false, or reconfig cannot go from or to one server",
+    assumption: "each server has standaloneEnabled=false; without it, reconfig cannot go from or to one server",
+};
+
 impl Change {
-    /// Checks a change of one product's settings.
+    /// Checks a change of one product's settings. For each of the two, `zones` has the zone of every replica, or is empty.
     ///
     /// # Errors
     ///
     /// If the settings are not valid, or belong to two products.
-    pub fn of_products([old, new]: [&Dialect; 2], limits: &Limits) -> Result<Self, QuorumError> {
-        let before = judge(old, limits).map_err(|error| error.of("old"))?;
-        let after = judge(new, limits).map_err(|error| error.of("new"))?;
+    pub fn of_products(
+        [old, new]: [&Dialect; 2],
+        zones: [&[String]; 2],
+        limits: &Limits,
+    ) -> Result<Self, QuorumError> {
+        let mut before = judge(old, limits).map_err(|error| error.of("old"))?;
+        let mut after = judge(new, limits).map_err(|error| error.of("new"))?;
+        for (system, zones) in [&mut before.system, &mut after.system].into_iter().zip(zones) {
+            for (replica, zone) in system.replicas_mut().iter_mut().zip(zones) {
+                replica.zone = Some(zone.clone());
+            }
+        }
         let union = Union::of(&before.system, &after.system)?;
         let both = Both { union, alone: [before.judgement, after.judgement], limits };
         let systems = [&before.system, &after.system];
@@ -39,25 +71,32 @@ impl Change {
             (Dialect::Mongodb(old), Dialect::Mongodb(new)) => both.mongodb(old, new)?,
             (Dialect::Kafka(old), Dialect::Kafka(new)) => both.kafka(old, new),
             // etcd's documentation, "Runtime reconfiguration".
-            (Dialect::Etcd(_), Dialect::Etcd(_)) => {
-                both.elections(systems, "add or remove one member at a time, and let it catch up before the next")
+            (Dialect::Etcd(_), Dialect::Etcd(_)) => both.elections(
+                systems,
+                "add or remove one member at a time, and let it catch up before the next",
+            ),
+            (Dialect::Zookeeper(_), Dialect::Zookeeper(_)) => both.zookeeper(systems),
+            (Dialect::Elasticsearch(old), Dialect::Elasticsearch(new)) => {
+                both.elasticsearch(old, new, systems)
             }
-            // "ZooKeeper Dynamic Reconfiguration".
-            (Dialect::Zookeeper(_), Dialect::Zookeeper(_)) => both.elections(
-                systems,
-                "use reconfig (with reconfigEnabled=true), which waits for an old and a new quorum, and not a rolling restart",
-            ),
-            (Dialect::Elasticsearch(_), Dialect::Elasticsearch(_)) => both.elections(
-                systems,
-                "add or remove one master-eligible node at a time, and set minimum_master_nodes to the new majority each time",
-            ),
-            _ => return Err(QuorumError::new("new", "it describes another product than old", "describe one")),
+            _ => {
+                return Err(QuorumError::new("new", "it describes another product than old", "describe one"));
+            }
         };
 
-        if !matches!(new, Dialect::Zookeeper(_) | Dialect::Cassandra(_)) {
+        if before.system.replicas().iter().any(|replica| left_zone(replica, &after.system).is_some()) {
+            change.assumptions.push("a member in another zone is a new member, which starts without data");
+        } else if !matches!(new, Dialect::Zookeeper(_) | Dialect::Cassandra(_)) {
             change.assumptions.push(ONLY_ADDED_OR_REMOVED);
         }
         Ok(change)
+    }
+
+    fn require(&mut self, precondition: &Precondition) {
+        match &mut self.steps {
+            Ok(steps) if !steps.is_empty() => steps.insert(0, precondition.step.to_owned()),
+            _ => self.assumptions.push(precondition.assumption),
+        }
     }
 }
 
@@ -69,13 +108,16 @@ struct Both<'a> {
 }
 
 impl Both<'_> {
-    fn change(&self, mixed: Vec<Check>, steps: impl FnOnce() -> Vec<String>) -> Change {
+    fn change(&self, mixed: Vec<Check>, steps: impl FnOnce() -> Result<Vec<String>, Stopped>) -> Change {
         self.union.change(self.alone.clone(), mixed, steps)
     }
 
     fn mixed(&self, scheme: &Scheme, old: &Quorums, new: &Quorums) -> Vec<Check> {
-        let old = Quorums { reads: self.union.moved(&old.reads), writes: self.union.moved(&old.writes) };
-        scheme.mixed(&old, new, self.limits)
+        scheme.mixed(&self.moved(old), new, self.limits)
+    }
+
+    fn moved(&self, old: &Quorums) -> Quorums {
+        Quorums { reads: self.union.moved(&old.reads), writes: self.union.moved(&old.writes) }
     }
 
     fn setting(&self, instruction: String, [before, after]: [Option<Formula>; 2]) -> Setting {
@@ -92,14 +134,28 @@ impl Both<'_> {
             ));
         }
 
-        let mixed = self.mixed(&LEADERLESS, &cassandra_quorums(old)?, &cassandra_quorums(new)?);
+        let old = &with_named_centre(old, new);
+        let new = &with_named_centre(new, old);
+        let before = cassandra_quorums(old)?;
+        let after = cassandra_quorums(new)?;
+        let mut mixed = self.mixed(&LEADERLESS, &before, &after);
+
+        // A level belongs to the clients, and the replication to the keyspace.
+        if !(has_same_replication(old, new) || old.read.same(&new.read) && old.write.same(&new.write)) {
+            let new_levels = levels_under(new, old).map(|quorums| Some(self.union.moved(&quorums?)));
+            let interims = Interims {
+                setting: "clients' level",
+                replicas: "replication",
+                setting_first: Stage::interim(new_levels),
+                replicas_first: Stage::interim(levels_under(old, new)),
+            };
+            mixed.extend(interims.checks(&LEADERLESS, &self.moved(&before), &after, self.limits));
+        }
+
         let mut change = self.change(mixed, || {
-            plan::find(&LEADERLESS, &self.cassandra_controls(old, new), self.limits).unwrap_or_else(|| {
-                vec![
-                    "first add the new data centres, then remove the old ones, and check each change"
-                        .to_owned(),
-                ]
-            })
+            let in_parts = "first add the new data centres, then remove the old ones, and check each change";
+            let steps = plan::find(&LEADERLESS, &self.cassandra_controls(old, new), self.limits)?;
+            Ok(steps.unwrap_or_else(|| vec![in_parts.to_owned()]))
         });
 
         change.assumptions.push("in each data centre, the smaller set of replicas is part of the larger one");
@@ -127,10 +183,8 @@ impl Both<'_> {
             own.into_iter().chain(usable).map(|level| setting(side, level)).collect()
         });
 
-        let is_same = old.replication.len() == new.replication.len()
-            && old.replication.iter().all(|centre| new.replication.contains(centre));
-        let replication =
-            if is_same { None } else { Some("alter the keyspace, and wait until all nodes agree on it") };
+        let alter = "alter the keyspace, and wait until all nodes agree on it";
+        let replication = if has_same_replication(old, new) { None } else { Some(alter) };
         Controls { settings, replication, copy: "run a full repair on every node" }
     }
 
@@ -142,9 +196,17 @@ impl Both<'_> {
         };
 
         let mixed = self.mixed(&LEADERLESS, &quorums(old)?, &quorums(new)?);
-        Ok(self.change(mixed, || {
-            plan::find(&LEADERLESS, &self.riak_controls(old, new), self.limits).unwrap_or_default()
-        }))
+        let mut change = self.change(mixed, || {
+            plan::find(&LEADERLESS, &self.riak_controls(old, new), self.limits).map(Option::unwrap_or_default)
+        });
+
+        // Unlike a level of Cassandra, these can be properties of the bucket.
+        if change.mixed == Verdict::Safe && old.n != new.n && [old.pr, old.pw] != [new.pr, new.pw] {
+            change.assumptions.push(
+                "pr and pw change together with n_val, as properties of the bucket or as words like quorum",
+            );
+        }
+        Ok(change)
     }
 
     fn riak_controls(&self, old: &Riak, new: &Riak) -> Controls {
@@ -172,7 +234,15 @@ impl Both<'_> {
         };
 
         let mixed = self.mixed(&scheme, &quorums(old)?, &quorums(new)?);
-        Ok(self.change(mixed, || mongodb_steps(old, new)))
+        let mut change = self.change(mixed, || Ok(mongodb_steps(old, new)));
+
+        // The steps lead through a set without arbiters, whose implicit default is the majority.
+        let removes_arbiters =
+            old.members != new.members && change.steps.as_ref().is_ok_and(|steps| !steps.is_empty());
+        if old.defaults_to_one() != new.defaults_to_one() || (removes_arbiters && old.defaults_to_one()) {
+            change.require(&DEFAULT_WRITE_CONCERN);
+        }
+        Ok(change)
     }
 
     /// A broker joins the in-sync set only when it has caught up, so the change is safe unless another one may become leader.
@@ -195,17 +265,127 @@ impl Both<'_> {
 
         let mixed = vec![across(("old", old), ("new", new)), across(("new", new), ("old", old))];
         self.change(mixed, || {
-            vec!["set unclean.leader.election.enable=false first, and keep it until the change is complete and all brokers are in sync".to_owned()]
+            Ok(vec!["set unclean.leader.election.enable=false first, and keep it until the change is complete and all brokers are in sync".to_owned()])
         })
     }
 
-    /// Products with one kind of quorum, which their systems have as the writes.
     fn elections(&self, systems: [&QuorumSystem; 2], step: &str) -> Change {
-        let scheme = Scheme { roles: ["election", "commit"], conflicts: &[TWO_LEADERS] };
-        let [old, new] =
-            systems.map(|system| Quorums { reads: system.writes().clone(), writes: system.writes().clone() });
-        self.change(self.mixed(&scheme, &old, &new), || vec![step.to_owned()])
+        let [old, new] = systems.map(election_quorums);
+        self.change(self.mixed(&ELECTIONS, &old, &new), || Ok(vec![step.to_owned()]))
     }
+
+    /// "ZooKeeper Dynamic Reconfiguration".
+    fn zookeeper(&self, systems: [&QuorumSystem; 2]) -> Change {
+        let step = "use reconfig (with reconfigEnabled=true), which waits for an old and a new quorum, and not a rolling restart";
+        let mut change = self.elections(systems, step);
+
+        let has_other_servers = change.system.replicas().len() > 1;
+        if has_other_servers && systems.iter().any(|system| system.replicas().len() == 1) {
+            change.require(&REPLICATED_MODE);
+        }
+        change
+    }
+
+    /// A node has no list of members. It counts every master-eligible node that it finds (`ElectMasterService.java`,
+    /// `hasEnoughCandidates`), so the old minimum applies to the new nodes too.
+    fn elasticsearch(&self, old: &Elasticsearch, new: &Elasticsearch, systems: [&QuorumSystem; 2]) -> Change {
+        let [before, after] = systems.map(election_quorums);
+        let mut mixed = self.mixed(&ELECTIONS, &before, &after);
+
+        if old.master_eligible != new.master_eligible && old.minimum_master_nodes != new.minimum_master_nodes
+        {
+            // The nodes have the same numbers in both systems and in their union.
+            let stage = |minimum: usize, nodes: usize| {
+                let elections = if minimum <= nodes { choose(minimum, 0..nodes).ok() } else { None };
+                Stage::interim([elections, None])
+            };
+            let interims = Interims {
+                setting: "minimum",
+                replicas: "nodes",
+                setting_first: stage(new.minimum_master_nodes, old.master_eligible),
+                replicas_first: stage(old.minimum_master_nodes, new.master_eligible),
+            };
+            mixed.extend(interims.checks(&ELECTIONS, &before, &after, self.limits));
+        }
+        self.change(mixed, || Ok(elasticsearch_steps(old, new)))
+    }
+}
+
+/// The quorums of a product with one kind of them, which its system has as the writes.
+fn election_quorums(system: &QuorumSystem) -> Quorums {
+    Quorums { reads: system.writes().clone(), writes: system.writes().clone() }
+}
+
+/// The minimum stays a majority of the nodes: it rises before they start, and falls after they have stopped. It also stays within
+/// their number, because otherwise there is no master to accept the next setting (`ZenDiscovery.java`). Only between one node and
+/// two can it not do both.
+fn elasticsearch_steps(old: &Elasticsearch, new: &Elasticsearch) -> Vec<String> {
+    let majority = |nodes: usize| nodes / 2 + 1;
+    let mut nodes = old.master_eligible;
+    let mut minimum = old.minimum_master_nodes;
+    let mut steps = Vec::new();
+
+    while nodes != new.master_eligible || minimum != new.minimum_master_nodes {
+        // As close to the goal as the present minimum allows.
+        let most = 2 * minimum - 1;
+        let next = new.master_eligible.clamp(minimum.min(nodes), most);
+        let wanted = new.minimum_master_nodes.clamp(majority(nodes), nodes);
+
+        if next != nodes {
+            let verb = if next > nodes { "start" } else { "remove" };
+            steps.push(format!("{verb} {}", plural(next.abs_diff(nodes), "master-eligible node")));
+            nodes = next;
+        } else if wanted != minimum {
+            steps.push(format!(
+                "set minimum_master_nodes to {wanted}, in the cluster and in every elasticsearch.yml"
+            ));
+            minimum = wanted;
+        } else {
+            // One node is to become two, or two are to become one.
+            let next = if nodes == 1 { 2 } else { 1 };
+            let restart = format!(
+                "set minimum_master_nodes to {next} in elasticsearch.yml, and restart the node; no persistent setting may override it"
+            );
+            steps.extend(match next {
+                2 => [restart, "start 1 master-eligible node; until then, there is no master".to_owned()],
+                _ => ["remove 1 master-eligible node, which leaves no master".to_owned(), restart],
+            });
+            nodes = next;
+            minimum = next;
+        }
+    }
+    steps
+}
+
+fn has_same_replication(old: &Cassandra, new: &Cassandra) -> bool {
+    old.replication.len() == new.replication.len()
+        && old.replication.iter().all(|centre| new.replication.contains(centre))
+}
+
+/// A local level may leave out the only data centre. Its clients stay there when the keyspace has the `other` replication.
+fn with_named_centre(settings: &Cassandra, other: &Cassandra) -> Cassandra {
+    let mut named = settings.clone();
+    if let [(only, _)] = &settings.replication[..]
+        && other.replication.iter().any(|(centre, _)| centre != only)
+    {
+        named.read.centre = Some(only.clone());
+        named.write.centre = Some(only.clone());
+    }
+    named
+}
+
+/// The quorums of the levels of `clients`, under the replication of `keyspace`. A level that lacks replicas fails its requests.
+/// But in ScyllaDB, the local quorum of a data centre without replicas is 0 (`local_quorum_for`).
+fn levels_under(clients: &Cassandra, keyspace: &Cassandra) -> [Option<Formula>; 2] {
+    [(Side::Read, &clients.read), (Side::Write, &clients.write)].map(|(side, level)| {
+        let quorums = cassandra::formula(keyspace, side.name(), level).ok();
+        let waits_for_none = match level.level {
+            ConsistencyLevel::Any => true,
+            ConsistencyLevel::LocalQuorum => keyspace.scylla && quorums.is_none(),
+            _ => false,
+        };
+        if waits_for_none { choose(0, []).ok() } else { quorums }
+    })
 }
 
 fn cassandra_quorums(settings: &Cassandra) -> Result<Quorums, QuorumError> {

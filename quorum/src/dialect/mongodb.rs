@@ -108,18 +108,21 @@ impl Mongodb {
         Ok(replicas)
     }
 
+    /// Whether the implicit default write concern is `w: 1`. The formula is that of 5.0 and later ("Default MongoDB Read
+    /// Concerns/Write Concerns", "Default Write Concern"). In 4.4 and earlier, it always is ("Write Concern").
+    pub(super) fn defaults_to_one(&self) -> bool {
+        self.arbiters > 0 && self.members <= self.majority()
+    }
+
     /// How many data-bearing members a write waits for, and the write concern as it is written.
     pub(super) fn waits(&self) -> (usize, String) {
         // "Write Concern", "Calculating Majority for Write Concern": the smaller of the voters' majority and the number of
         // data-bearing voters.
         let majority = self.majority().min(self.members);
-        // "Default MongoDB Read Concerns/Write Concerns", "Default Write Concern": its formula is that of 5.0 and later.
-        // "Write Concern" of 4.4 and earlier: w: 1.
-        let few = self.arbiters > 0 && self.members <= self.majority();
         match self.write_concern {
             WriteConcern::Members(w) => (w, format!("w: {w}")),
             WriteConcern::Majority => (majority, "w: \"majority\"".to_owned()),
-            WriteConcern::Default if few => (1, "w: 1 (the implicit default)".to_owned()),
+            WriteConcern::Default if self.defaults_to_one() => (1, "w: 1 (the implicit default)".to_owned()),
             WriteConcern::Default => {
                 (majority, "w: \"majority\" (the implicit default since 5.0; before, w: 1)".to_owned())
             }

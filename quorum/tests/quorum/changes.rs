@@ -41,14 +41,30 @@ fn agree(a: &Sides, b: &Sides, conflicts: &[[usize; 2]]) -> bool {
 
 /// Compares the three verdicts, and says whether steps are due.
 fn assert_verdicts(change: &Change, old: &Sides, new: &Sides, conflicts: &[[usize; 2]]) -> bool {
+    assert_verdicts_with(change, old, new, &[], conflicts)
+}
+
+/// The same for a change during which the `interim` quorums may be in use too.
+fn assert_verdicts_with(
+    change: &Change,
+    old: &Sides,
+    new: &Sides,
+    interim: &[Sides],
+    conflicts: &[[usize; 2]],
+) -> bool {
     let verdict = |is_safe| if is_safe { Verdict::Safe } else { Verdict::Unsafe };
-    let safe = [[old, old], [new, new], [old, new]].map(|[a, b]| agree(a, b, conflicts));
+    let mut safe = [[old, old], [new, new], [old, new]].map(|[a, b]| agree(a, b, conflicts));
+    safe[2] &= interim.iter().all(|a| interim.iter().chain([old, new]).all(|b| agree(a, b, conflicts)));
     assert_eq!([change.old, change.new, change.mixed], safe.map(verdict));
     assert_eq!(change.judgement.verdict, verdict(safe == [true; 3]));
 
     let needs_steps = safe == [true, true, false];
-    assert_eq!(!change.steps.is_empty(), needs_steps);
+    assert_eq!(!steps(change).is_empty(), needs_steps);
     needs_steps
+}
+
+fn steps(change: &Change) -> &[String] {
+    change.steps.as_ref().unwrap()
 }
 
 /// A store whose operator follows the steps.
@@ -160,7 +176,7 @@ proptest! {
         }
 
         let mut store = Store::new(&old, conflicts);
-        for step in &change.steps {
+        for step in steps(&change) {
             let Some(instructions) = instructions(step) else {
                 store.copy();
                 continue;
@@ -183,22 +199,27 @@ proptest! {
 // ---- products with a level for each side
 
 fn change_of(old: &Dialect, new: &Dialect) -> Option<Change> {
-    Change::of_products([old, new], &Limits::default()).ok()
+    Change::of_products([old, new], [&[], &[]], &Limits::default()).ok()
 }
 
 /// Follows steps that set levels, change the replication, and repair. `quorums` takes a level, and whether the replication is new.
-fn follow_levels(change: &Change, [old, new]: [[String; 2]; 2], quorums: impl Fn(&str, bool) -> Table) {
+fn follow_levels(
+    change: &Change,
+    [old, new]: [[String; 2]; 2],
+    interim: &[Sides],
+    quorums: impl Fn(&str, bool) -> Table,
+) {
     let conflicts = [[WRITE, READ]];
     let sides = |levels: &[String; 2], is_new| levels.each_ref().map(|level| quorums(level, is_new));
-    if !assert_verdicts(change, &sides(&old, false), &sides(&new, true), &conflicts) {
+    if !assert_verdicts_with(change, &sides(&old, false), &sides(&new, true), interim, &conflicts) {
         return;
     }
-    if change.steps[0].starts_with("first add") {
+    if steps(change)[0].starts_with("first add") {
         return assert!(!meet(&quorums("ALL", false), &quorums("ALL", true)));
     }
 
     let (mut store, mut levels, mut is_new) = (Store::new(&sides(&old, false), &conflicts), old, false);
-    for step in &change.steps {
+    for step in steps(change) {
         if let Some(instructions) = instructions(step) {
             for instruction in instructions {
                 let side = if instruction.starts_with("write") || instruction.contains("pw=") {
@@ -268,7 +289,13 @@ proptest! {
     ) {
         let new = new.unwrap_or_else(|| old.clone());
         let Some(change) = change_of(&cassandra(factors[0], &old), &cassandra(factors[1], &new)) else { return Ok(()) };
-        follow_levels(&change, [old, new], |level, is_new| cassandra_quorums(level, factors[usize::from(is_new)]));
+        let mut interim = Vec::new();
+        if old != new && factors[0] != factors[1] {
+            for (levels, factors) in [(&new, factors[0]), (&old, factors[1])] {
+                interim.push(levels.each_ref().map(|level| cassandra_quorums(level, factors)));
+            }
+        }
+        follow_levels(&change, [old, new], &interim, |level, is_new| cassandra_quorums(level, factors[usize::from(is_new)]));
     }
 }
 
@@ -283,7 +310,7 @@ fn changes_of_riak_agree_with_an_enumeration() {
         for new in &settings {
             let change = change_of(&Dialect::Riak(old.clone()), &Dialect::Riak(new.clone())).unwrap();
             let levels = [old, new].map(|settings| [settings.pr.to_string(), settings.pw.to_string()]);
-            follow_levels(&change, levels, |level, is_new| {
+            follow_levels(&change, levels, &[], |level, is_new| {
                 let n = if is_new { new.n } else { old.n } as usize;
                 at_least(level.parse().unwrap_or(n), first(n))
             });
@@ -311,12 +338,19 @@ fn changes_of_mongodb_agree_with_an_enumeration() {
 
     for (&old, &new) in sets.iter().flat_map(|old| sets.iter().map(move |new| (old, new))) {
         let change = change_of(&dialect(old), &dialect(new)).unwrap();
+        let implicit_default_is_one =
+            |[members, arbiters]: [usize; 2]| arbiters > 0 && members <= (members + arbiters) / 2 + 1;
         if !assert_verdicts(&change, &replica_set(old), &replica_set(new), &WITH_LEADER) {
+            let is_named =
+                change.assumptions.iter().any(|assumption| assumption.contains("setDefaultRWConcern"));
+            assert_eq!(is_named, implicit_default_is_one(old) != implicit_default_is_one(new));
             continue;
         }
 
+        let has_default = steps(&change)[0].contains("setDefaultRWConcern");
+        let mut needs_default = false;
         let mut set = old;
-        for step in &change.steps {
+        for step in &steps(&change)[usize::from(has_default)..] {
             let (kind, target) = match step.split(',').next().unwrap() {
                 "remove the arbiters" => (1, 0),
                 "add the arbiters" => (1, new[1]),
@@ -327,9 +361,10 @@ fn changes_of_mongodb_agree_with_an_enumeration() {
                 let before = replica_set(set);
                 set[kind] = if set[kind] < target { set[kind] + 1 } else { set[kind] - 1 };
                 assert!(agree(&before, &replica_set(set), &WITH_LEADER), "{old:?} to {new:?}, at {set:?}");
+                needs_default |= implicit_default_is_one(set) != implicit_default_is_one(old);
             }
         }
-        assert_eq!(set, new);
+        assert_eq!((set, has_default), (new, needs_default), "{old:?}");
     }
 }
 
@@ -345,24 +380,64 @@ fn changes_of_elections_agree_with_an_enumeration() {
         let [a, b] = [0..old, 1..new + 1].map(|ids| {
             Dialect::Zookeeper(Zookeeper { groups: vec![ids.map(|id| (id.to_string(), 1)).collect()] })
         });
-        assert_verdicts(
-            &change_of(&a, &b).unwrap(),
-            &before,
-            &elections(new / 2 + 1, first(new) << 1),
-            &WITH_LEADER,
-        );
+        let change = change_of(&a, &b).unwrap();
+        assert_verdicts(&change, &before, &elections(new / 2 + 1, first(new) << 1), &WITH_LEADER);
+        assert_eq!(format!("{change:?}").contains("standaloneEnabled=false"), old == 1 || new == 1);
+    }
+}
 
-        for least in 1..=new {
-            let [a, b] = [(old, old / 2 + 1), (new, least)].map(|(master_eligible, minimum_master_nodes)| {
-                Dialect::Elasticsearch(Elasticsearch { master_eligible, minimum_master_nodes })
-            });
-            assert_verdicts(
-                &change_of(&a, &b).unwrap(),
-                &before,
-                &elections(least, first(new)),
-                &WITH_LEADER,
-            );
+#[test]
+fn a_member_in_another_zone_is_a_new_member() {
+    for members in 1..=5 {
+        let etcd = Dialect::Etcd(Etcd { members });
+        let old_zones = vec!["north".to_owned(); members];
+        for moved in 0..1_usize << members {
+            let zone = |member: usize| if moved & (1 << member) == 0 { "north" } else { "south" }.to_owned();
+            let new_zones = Vec::from_iter((0..members).map(zone));
+            let change = Change::of_products([&etcd; 2], [&old_zones, &new_zones], &Limits::default());
+
+            let [old, new] = [first(members), (first(members) & !moved) | (moved << 5)]
+                .map(|among| [at_least(members / 2 + 1, among), at_least(members / 2 + 1, among)]);
+            assert_verdicts(&change.unwrap(), &old, &new, &WITH_LEADER);
         }
+    }
+}
+
+#[test]
+fn changes_of_elasticsearch_agree_with_an_enumeration() {
+    let elections =
+        |[nodes, minimum]: [usize; 2]| [at_least(minimum, first(nodes)), at_least(minimum, first(nodes))];
+    let dialect = |[master_eligible, minimum_master_nodes]: [usize; 2]| {
+        Dialect::Elasticsearch(Elasticsearch { master_eligible, minimum_master_nodes })
+    };
+    let clusters = Vec::from_iter((1..=7).flat_map(|nodes| (1..=nodes).map(move |minimum| [nodes, minimum])));
+
+    for (&old, &new) in clusters.iter().flat_map(|old| clusters.iter().map(move |new| (old, new))) {
+        let change = change_of(&dialect(old), &dialect(new)).unwrap();
+        let mut interim = Vec::new();
+        if old[0] != new[0] && old[1] != new[1] {
+            interim.extend([[old[0], new[1]], [new[0], old[1]]].map(elections));
+        }
+        if !assert_verdicts_with(&change, &elections(old), &elections(new), &interim, &WITH_LEADER) {
+            continue;
+        }
+
+        let mut cluster = old;
+        for step in steps(&change) {
+            let [nodes, minimum] = cluster;
+            let number: usize = step.split([' ', ',']).find_map(|word| word.parse().ok()).unwrap();
+            cluster = match step.split(' ').next().unwrap() {
+                "start" => [nodes + number, minimum],
+                "remove" => [nodes - number, minimum],
+                _ => [nodes, number],
+            };
+            // A running cluster takes a setting only from a master, and only if that master would remain.
+            assert!(!step.contains("in the cluster") || minimum.max(number) <= nodes, "{change:?}");
+            for other in [[nodes, minimum], cluster] {
+                assert!(agree(&elections(other), &elections(cluster), &WITH_LEADER), "{change:?}");
+            }
+        }
+        assert_eq!(cluster, new);
     }
 }
 

@@ -38,7 +38,8 @@ pub fn object(result: &QuorumResult) -> Value {
     });
     if let Some(change) = &result.change {
         let [old, new, mixed] = [change.old, change.new, change.mixed].map(|verdict| verdict.to_string());
-        object["change"] = json!({"old": old, "new": new, "mixed": mixed, "steps": change.steps});
+        object["change"] =
+            json!({"old": old, "new": new, "mixed": mixed, "steps": change.steps.as_ref().ok()});
         object["assumptions"] = json!(caveats.assumptions);
     }
     if !result.down.is_empty() {

@@ -36,15 +36,19 @@ pub(crate) fn advice(result: &QuorumResult) -> Vec<String> {
     vec![format!("the quorums are {verdict}, but what is required is {is}: {names}")]
 }
 
-/// For a change: the three verdicts behind the answer.
+/// For a change: the three verdicts behind the answer, and why steps are missing.
 pub(crate) fn ages(result: &QuorumResult) -> Option<String> {
-    let Change { old, new, mixed, .. } = result.change.as_ref()?;
-    Some(format!("old: {old}; new: {new}; mixed: {mixed}"))
+    let Change { old, new, mixed, steps, .. } = result.change.as_ref()?;
+    let verdicts = format!("old: {old}; new: {new}; mixed: {mixed}");
+    Some(match steps {
+        Ok(_) => verdicts,
+        Err(stopped) => format!("{verdicts}; the steps that make it safe are unknown, because {stopped}"),
+    })
 }
 
 /// The steps that make a change safe, under [`STEPS`].
 pub(crate) fn steps(result: &QuorumResult) -> &[String] {
-    result.change.as_ref().map_or(&[], |change| &change.steps)
+    result.change.as_ref().and_then(|change| change.steps.as_deref().ok()).unwrap_or_default()
 }
 
 /// Whose failures the measures are about.

@@ -53,6 +53,36 @@ fn checks_name_removed_replicas_and_requirements_are_about_the_new_ones() {
 }
 
 #[test]
+fn clients_must_name_their_data_centre_before_another_is_added() {
+    let change = "[cassandra]\nold = { replication.east = 3, read = 'QUORUM', write = 'QUORUM' }\n\
+                  new.replication = { east = 3, west = 2 }\n\
+                  new.read = { cl = 'LOCAL_QUORUM', dc = 'east' }\nnew.write = { cl = 'LOCAL_QUORUM', dc = 'east' }";
+    let (code, result) = json(&["-"], change);
+    let steps = [
+        "on all clients, read at LOCAL_QUORUM@east, and write at LOCAL_QUORUM@east",
+        "alter the keyspace, and wait until all nodes agree on it",
+    ];
+    assert_eq!((code, &result["change"]["steps"]), (1, &json!(steps)));
+
+    // With one data centre, a local level need not name it.
+    assert_eq!(human(&["-"], &change.replace("'QUORUM'", "'LOCAL_QUORUM'")).0, 0);
+}
+
+#[test]
+fn a_replica_in_another_zone_is_another_replica() {
+    for change in [
+        "[etcd]\nmembers = 3\nold.zones = ['x', 'y', 'z']\nnew.zones = ['x', 'y', 'ZONE']",
+        "[zookeeper]\nservers = 3\nold.zones = ['x', 'y', 'z']\nnew.zones = ['x', 'y', 'ZONE']",
+        "[quorum]\nr = 2\nw = 2\nold.nodes = { a = {}, b = {}, c.zone = 'z' }\n\
+         new.nodes = { a = {}, b = {}, c.zone = 'ZONE' }",
+    ] {
+        assert_eq!(human(&["-"], &change.replace("ZONE", "z")).0, 0, "{change}");
+        let (code, text) = human(&["-"], &change.replace("ZONE", "w"));
+        assert!(code == 1 && text.contains("@z"), "{text}");
+    }
+}
+
+#[test]
 fn a_change_that_cannot_be_checked_is_refused() {
     let sizes = "quorum = { old = { n = 3, r = 2, w = 2 }, new = { n = 5, r = 3, w = 3 } }";
     for (flags, text, cause) in [
