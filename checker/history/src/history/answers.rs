@@ -6,7 +6,7 @@ mod levels;
 
 pub use levels::OperationLevel;
 
-use super::{Function, History, LockId, OpId, Outcome, Value};
+use super::{Datum, Function, History, LockId, OpId, Outcome, Value};
 use rustc_hash::FxHashSet;
 use std::ops::Range;
 
@@ -118,6 +118,10 @@ impl History {
     /// The number of permits that an acquire takes or a release returns, if recorded.
     #[must_use]
     pub fn permits(&self, op: OpId) -> Option<i64> {
-        self.micros(op).nth(1).filter(|micro| micro.function.is_sync())?.value.as_small_int()
+        let permits = self.micros(op).nth(1).filter(|micro| micro.function.is_sync())?.value;
+        match self.values().get(permits)? {
+            Datum::Int(permits) => Some(permits),
+            _ => None,
+        }
     }
 }

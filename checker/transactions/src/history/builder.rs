@@ -59,6 +59,8 @@ pub enum HistoryError {
     Times,
     /// More operations than can be numbered.
     TooLong,
+    /// The sum of some increments of a counter does not fit into 64 bits.
+    Overflow,
     /// An order of versions was recorded for a counter.
     Counted {
         /// The counter.
@@ -94,6 +96,9 @@ impl fmt::Display for HistoryError {
                 f.write_str("some transactions have times and others have none; record them for all")
             }
             Self::TooLong => f.write_str("more than 2^29 operations; split the history"),
+            Self::Overflow => f.write_str(
+                "the increments of a counter can add up to more than 64 bits; use smaller amounts",
+            ),
             Self::Counted { key } => {
                 write!(
                     f,
@@ -277,6 +282,7 @@ impl Builder {
         kinds(history)?;
         sessions(history)?;
         super::beginnings::infer(history, &self.unrecorded);
+        sums(history)?;
         for (key, order) in &history.recorded {
             if history.is_counter(*key) {
                 return Err(HistoryError::Counted { key: *key });
@@ -335,6 +341,24 @@ fn kinds(history: &mut History) -> Result<(), HistoryError> {
                 return Err(HistoryError::Mixed { key: op.key, transaction });
             }
         }
+    }
+    Ok(())
+}
+
+/// Sums are computed modulo 2^64. That is exact if no choice of a counter's increments leaves the range of `i64`.
+fn sums(history: &History) -> Result<(), HistoryError> {
+    let start = |key: usize| i128::from(history.initial(key as u32).cast_signed());
+    let mut lowest = Vec::from_iter((0..history.counters.len()).map(start));
+    let mut highest = lowest.clone();
+    if lowest.is_empty() {
+        return Ok(());
+    }
+
+    for op in history.ops.iter().filter(|op| op.action == Action::Add) {
+        let amount = op.value.cast_signed();
+        let bound = if amount < 0 { &mut lowest[op.key as usize] } else { &mut highest[op.key as usize] };
+        *bound += i128::from(amount);
+        i64::try_from(*bound).map_err(|_| HistoryError::Overflow)?;
     }
     Ok(())
 }

@@ -101,8 +101,9 @@ impl Hold {
 pub(super) fn decode(decoder: &Decoder<'_>, op: OpId) -> Decoded {
     let history = decoder.history();
     let fence = history.returned(op);
-    if let Some(permits) = history.permits(op).filter(|&permits| permits != 1) {
-        return Err(decoder.bad_value(op, int(permits), "no number of permits: a lock is taken as a whole"));
+    if history.permits(op).is_some_and(|permits| permits != 1) {
+        let permits = history.micros(op).last().map_or(Value::ABSENT, |micro| micro.value);
+        return Err(decoder.bad_value(op, permits, "no number of permits: a lock is taken as a whole"));
     }
     let certain = history.outcome(op) == Outcome::Ok;
     if fence.is_known() && fence.as_small_int().is_none() {

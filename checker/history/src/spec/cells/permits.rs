@@ -48,7 +48,7 @@ pub(super) const RULES: Rules = Rules {
     order: None,
 };
 
-/// More permits than any history can take.
+/// A cell holds no more. A semaphore that has more is checked as if it had these, which no history may use up.
 const MOST: i64 = 1 << 60;
 
 /// One cell: how many permits are free.
@@ -65,11 +65,17 @@ fn initial(history: &History, value: Value) -> Option<Table> {
 
 fn decode(decoder: &Decoder<'_>, op: OpId) -> Decoded {
     let history = decoder.history();
-    let permits = match history.permits(op) {
-        None => int(1),
-        Some(permits) if (1..MOST).contains(&permits) => int(permits),
-        Some(other) => return Err(decoder.bad_value(op, int(other), "a number of permits, 1 or more")),
-    };
+    let permits = history.micros(op).nth(1).map_or(int(1), |micro| micro.value);
+    let has_more =
+        matches!(history.values().get(history.default_initial()), Some(Datum::Int(all)) if all > MOST);
+    let most = if has_more { MOST / history.len() as i64 } else { MOST };
+    match history.permits(op) {
+        Some(..1) => return Err(decoder.bad_value(op, permits, "a number of permits, 1 or more")),
+        Some(count) if count > most => {
+            return Err(decoder.bad_value(op, permits, "fewer permits: their sum must stay below 2^60"));
+        }
+        _ => {}
+    }
     if let Some(until) = history.until(op) {
         let expected = "no \"until\": permits have no owner whose lease could end";
         return Err(decoder.bad_value(op, int(until), expected));

@@ -1,6 +1,6 @@
 //! What each key held after any number of transactions, in the order of their commit timestamps.
 
-use crate::history::{Datum, Function, KeyId, Value};
+use crate::history::{Datum, Function, History, KeyId, Value};
 use crate::isolation::{Committed, Look, Stamped};
 use crate::limits::ask;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -48,7 +48,8 @@ impl<'a> Store<'a> {
         let mut versions: Vec<Vec<Version>> = vec![Vec::new(); all.kinds.len()];
         for (at, one) in all.committed.iter().enumerate() {
             for (key, micro) in all.steps(one.op).filter(|step| step.1.function != Function::Read) {
-                let sum = versions[key.index()].last().map_or(0, |last| last.sum) + amount(micro.value);
+                let sum = versions[key.index()].last().map_or(0, |last| last.sum)
+                    + amount(all.history, micro.value).unwrap_or(0);
                 versions[key.index()].push(Version { at, value: micro.value, sum });
             }
         }
@@ -146,10 +147,11 @@ impl<'a> Store<'a> {
         let right = match self.all.kinds[key.index()] {
             Function::Inc => {
                 let sum = self.seen(key, seen).last().map_or(0, |last| last.sum)
-                    + mine().chain([history.initial(key)]).map(amount).sum::<i128>();
-                if unknown.is_some()
-                    || sum == amount(found) && (found == Value::NULL || found.as_small_int().is_some())
-                {
+                    + mine()
+                        .chain([history.initial(key)])
+                        .filter_map(|value| amount(history, value))
+                        .sum::<i128>();
+                if unknown.is_some() || amount(history, found) == Some(sum) {
                     return Ok(());
                 }
                 Datum::integer(&sum.to_string())
@@ -239,6 +241,15 @@ impl<'a> Store<'a> {
     }
 }
 
-fn amount(value: Value) -> i128 {
-    value.as_small_int().unwrap_or(0).into()
+/// A value as an integer. A missing one is 0.
+fn amount(history: &History, value: Value) -> Option<i128> {
+    if let Some(small) = value.as_small_int() {
+        return Some(small.into());
+    }
+    match history.values().get(value)? {
+        Datum::Null => Some(0),
+        Datum::Int(amount) => Some(amount.into()),
+        Datum::Big(digits) => digits.parse().ok().filter(|amount: &i128| amount.unsigned_abs() < 1 << 100),
+        _ => None,
+    }
 }
