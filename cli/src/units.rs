@@ -61,8 +61,12 @@ pub(crate) fn object(text: &str) -> Result<Datum, String> {
     }
 }
 
-/// Keys with their locks: `x=L1,y=L2`.
+/// Keys with their locks: `x=L1,y=L2`, or a JSON object as in a header, which can hold any name.
 pub(crate) fn guards(text: &str) -> Result<BTreeMap<String, String>, String> {
+    if let Ok(guards) = serde_json::from_str(text) {
+        return Ok(guards);
+    }
+
     let mut guards = BTreeMap::new();
     for entry in text.split(',') {
         let (key, lock) = entry.split_once('=').map_or(("", ""), |(key, lock)| (key.trim(), lock.trim()));

@@ -10,7 +10,7 @@ use crate::{caught, clock_error, overlap};
 use std::time::Instant;
 use tribunal_checker::advice::Message;
 use tribunal_checker::engine::{CheckError, Judgement};
-use tribunal_checker::history::History;
+use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -106,12 +106,29 @@ impl Pipeline {
 
 /// The feature of a recording that a model cannot take, and the sentence that says so.
 pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, Message)> {
+    if let Some(message) = ambiguous_name(history, model) {
+        return Some(("ambiguous name", message));
+    }
     if history.lacks_clients() && needs_clients(history, model) {
         return Some(("no clients", without_clients(history, model)));
     }
 
     let of_clocks = clock_error::refusal(history, model).map(|why| ("clock error", why));
     of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?.into())))
+}
+
+/// `RC` and `PC` name isolation levels, and also stronger models of single operations. Only transactions show which is meant.
+pub(crate) fn ambiguous_name(history: &History, model: Model) -> Option<Message> {
+    let Model::Isolation(level) = model else { return None };
+    let name = level.ambiguous_name()?;
+    if history.is_empty() || history.has(Function::Txn) || history.has(Function::Transfer) {
+        return None;
+    }
+
+    let other = Model::from_name(&name.to_lowercase())?;
+    let cause =
+        format!("{name} may mean {model} or {other} consistency, and this history has no transactions");
+    Some(Message::new(cause).help(format!("ask for {other}, or for {model}")))
 }
 
 #[cfg_attr(not(feature = "formats"), expect(unused_variables, reason = "only a reader knows unused fields"))]

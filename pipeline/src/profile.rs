@@ -2,7 +2,7 @@
 
 use crate::bounds::meant;
 use crate::caught;
-use crate::decide::{error, fill, inapplicable, refusal};
+use crate::decide::{ambiguous_name, error, fill, inapplicable, refusal};
 use crate::pipeline::{Case, Pipeline};
 use crate::qualify::substance::without_pretence;
 use crate::remarks;
@@ -22,6 +22,10 @@ use tribunal_report::{
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
     pub(super) fn profile(&self, case: Case<'_>, required: &[Model], has_instants: bool) -> Vec<CheckResult> {
+        if let Some(message) = required.iter().find_map(|&model| ambiguous_name(case.history, model)) {
+            return self.failed_profile(case, &error(message));
+        }
+
         let options = Options {
             spec: self.reader.spec(),
             settle: self.settle(case.history),
@@ -67,7 +71,11 @@ impl Pipeline {
             Ok(Err(error)) => inapplicable(&error, case.history),
             Err(fault) => error(fault),
         };
-        let result = |model| CheckResult { status: failed.clone(), ..self.result(case, model) };
+        self.failed_profile(case, &failed)
+    }
+
+    fn failed_profile(&self, case: Case<'_>, status: &CheckStatus) -> Vec<CheckResult> {
+        let result = |model| CheckResult { status: status.clone(), ..self.result(case, model) };
         self.models(case.name).into_iter().map(result).collect()
     }
 

@@ -80,14 +80,14 @@ impl Look {
     }
 }
 
-/// Breaks a text into lines of at most `width` columns, at spaces.
+/// Breaks a text into lines of at most `width` columns, at spaces. The quoted argument of an option stays whole.
 pub fn wrap(text: &str, width: usize) -> Vec<String> {
     if text.len() <= width && !text.starts_with(' ') {
         return vec![text.to_owned()];
     }
 
     let (mut lines, mut used) = (vec![String::new()], 0);
-    for word in text.split(' ') {
+    for word in words(text) {
         let (line, wide) = (lines.last_mut().expect("never empty"), plain_width(word));
         if !line.is_empty() && used + 1 + wide > width {
             lines.push(word.to_owned());
@@ -102,6 +102,37 @@ pub fn wrap(text: &str, width: usize) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Splits a text at its spaces, except for those in the quotes of `--option 'a b'`. A line break there would be pasted too.
+fn words(text: &str) -> Vec<&str> {
+    let mut words: Vec<&str> = Vec::new();
+    let mut rest = text;
+    loop {
+        let is_argument =
+            words.last().is_some_and(|word| word.trim_start_matches(['`', '(']).starts_with("--"));
+        let quoted = if is_argument { quoted_length(rest) } else { 0 };
+        let Some(space) = rest[quoted..].find(' ').map(|space| quoted + space) else {
+            words.push(rest);
+            return words;
+        };
+        words.push(&rest[..space]);
+        rest = &rest[space + 1..];
+    }
+}
+
+/// The length of the word in single quotes that a text begins with, or 0. It may have a quote as `'\''`.
+fn quoted_length(text: &str) -> usize {
+    let mut length = 0;
+    while let Some(inside) = text[length..].strip_prefix('\'')
+        && let Some(end) = inside.find('\'')
+    {
+        length += end + 2;
+        if text[length..].starts_with("\\'") {
+            length += 2;
+        }
+    }
+    length
 }
 
 #[cfg(test)]
@@ -120,5 +151,9 @@ mod tests {
     fn lines_break_at_spaces() {
         assert_eq!(wrap("one two three", 8), ["one two", "three"]);
         assert_eq!(wrap("incomprehensible", 8), ["incomprehensible"]);
+        assert_eq!(
+            wrap(r"try --to 'a b'\''s c' or 'd e'", 6),
+            ["try", "--to", r"'a b'\''s c'", "or 'd", "e'"]
+        );
     }
 }

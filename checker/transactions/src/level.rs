@@ -2,6 +2,7 @@
 
 mod names;
 
+use names::Spelling;
 use std::fmt;
 
 /// What a level requires of a transaction's view of the others, regardless of sessions and times.
@@ -58,6 +59,7 @@ pub enum Strength {
 pub struct Level {
     isolation: Isolation,
     strength: Strength,
+    spelling: Spelling,
 }
 
 /// At equal strength, the weaker levels that each one implies directly.
@@ -90,7 +92,7 @@ impl Level {
             (Isolation::GeneralizedSnapshot, _) => Strength::RealTime,
             _ => strength,
         };
-        Self { isolation, strength }
+        Self { isolation, strength, spelling: Spelling::PLAIN }
     }
 
     /// What it requires of each transaction's view.
@@ -122,7 +124,7 @@ impl Level {
 
     /// The levels that it implies in one step.
     pub fn below(self) -> impl Iterator<Item = Self> {
-        let Self { isolation, strength } = self;
+        let Self { isolation, strength, .. } = self;
         let weaker = BELOW.iter().find(|(of, _)| *of == isolation).map_or(&[][..], |(_, weaker)| *weaker);
         // There is no causality without sessions, so it appears only in the other two columns.
         let in_column =

@@ -1,6 +1,7 @@
 //! The options that messages name, and how each audience spells them.
 
 use super::Audience;
+use crate::history::Datum;
 use Spelling::{Missing, Name, OfBatches, Words};
 use tribunal_base::shell::shell_word;
 
@@ -81,8 +82,17 @@ impl Setting {
     }
 
     pub fn guards(held: &[(String, String)]) -> Self {
-        let pairs = Vec::from_iter(held.iter().map(|(key, lock)| format!("{key}={lock}"))).join(",");
-        Self::GUARDS.with_word(&pairs, format!("{held:?}"))
+        let is_plain = |name: &str| {
+            let has_plain_ends = !name.is_empty() && name.trim() == name && !name.starts_with(['-', '{']);
+            has_plain_ends && !name.contains(|c: char| c == ',' || c == '=' || c.is_control())
+        };
+        let word = if held.iter().all(|(key, lock)| is_plain(key) && is_plain(lock)) {
+            Vec::from_iter(held.iter().map(|(key, lock)| format!("{key}={lock}"))).join(",")
+        } else {
+            Datum::map(held.iter().map(|(key, lock)| (key.as_str().into(), Datum::text(lock))).collect())
+                .to_string()
+        };
+        Self::GUARDS.with_word(&word, format!("{held:?}"))
     }
 
     pub fn keyed(is_keyed: bool) -> Self {

@@ -1,6 +1,8 @@
 //! The names of the levels.
 
 use super::{Isolation, Level, Strength};
+use std::cmp::Ordering;
+use std::hash::{Hash, Hasher};
 
 /// Every level by its name, stronger before weaker.
 const NAMES: &[(Isolation, Strength, &str)] = &[
@@ -83,6 +85,40 @@ const ALL: [Level; NAMES.len()] = {
     all
 };
 
+/// How a level was named. It is the same level under any name, so all spellings are equal.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Spelling {
+    is_ambiguous: bool,
+}
+
+impl Spelling {
+    pub(super) const PLAIN: Self = Self { is_ambiguous: false };
+}
+
+impl PartialEq for Spelling {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for Spelling {}
+
+impl PartialOrd for Spelling {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Spelling {
+    fn cmp(&self, _: &Self) -> Ordering {
+        Ordering::Equal
+    }
+}
+
+impl Hash for Spelling {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 impl Level {
     /// Every level, stronger before weaker.
     pub const ALL: &'static [Self] = &ALL;
@@ -109,7 +145,21 @@ impl Level {
             return Some(ALL[place]);
         }
         let lower = name.to_ascii_lowercase();
-        let (_, full) = SHORT.iter().find(|(short, _)| *short == name || *short == lower)?;
-        NAMES.iter().position(|(_, _, other)| other == full).map(|place| ALL[place])
+        let (short, full) = SHORT.iter().find(|(short, _)| *short == name || *short == lower)?;
+        let place = NAMES.iter().position(|(_, _, other)| other == full)?;
+        Some(Self { spelling: Spelling { is_ambiguous: *short != lower }, ..ALL[place] })
+    }
+
+    /// The name that it was asked for by, if a model of single operations has that name too.
+    #[must_use]
+    pub fn ambiguous_name(self) -> Option<&'static str> {
+        if !self.spelling.is_ambiguous {
+            return None;
+        }
+        let in_capitals = |short: &str| short.contains(char::is_uppercase);
+        SHORT
+            .iter()
+            .find(|&&(short, full)| full == self.name() && in_capitals(short))
+            .map(|&(short, _)| short)
     }
 }

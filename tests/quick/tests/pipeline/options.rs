@@ -1,6 +1,7 @@
-//! `--no-explain`, and `expect:` lines.
+//! `--no-explain`, `expect:` lines, and the spelling of models and guards.
 
 use crate::support::{VIOLATED, folder, objects, run_in};
+use serde_json::json;
 
 #[test]
 fn no_explain_gives_only_verdicts_and_their_certificates() {
@@ -44,5 +45,52 @@ fn strict_holds_each_history_to_all_its_expectations() {
             run_in(folder.path(), &["check", "-m", "causal", "--strict", "--checkpoint", "saved", "h"]);
         assert_eq!(strict.code, strict_code, "{expected}: {}", strict.out);
         assert_eq!(strict.out.matches("is not met").count(), usize::from(strict_code == 2));
+    }
+}
+
+#[test]
+fn a_name_of_two_models_needs_transactions() {
+    let transactions = r#"{"process":0,"f":"txn","value":[["w","x",1],["w","y",1]],"start":0,"end":5}
+        {"process":1,"f":"txn","value":[["r","x",1],["r","y",1]],"start":3,"end":9}"#;
+    let entry = "[[history]]\nname = '*'\nmodel = 'PC'";
+    let folder = folder(&[("single", VIOLATED), ("transactions", transactions), ("entry.toml", entry)]);
+    let run = |command: &str| run_in(folder.path(), &Vec::from_iter(command.split(' ')));
+
+    for (name, level, other) in
+        [("RC", "read-committed", "release"), ("PC", "prefix-consistency", "processor")]
+    {
+        for command in ["check -m", "profile --require", "monitor -m", "shrink -m"] {
+            let ran = run(&format!("{command} {name} single"));
+            let text = ran.out + &ran.err;
+            assert!(ran.code == 2 && text.contains(level) && text.contains(other), "{command}: {text}");
+        }
+        assert_eq!(run(&format!("check -m {name} transactions")).code, 0);
+        assert_eq!(run(&format!("check -m {level} single")).code, 0);
+    }
+    assert_eq!(run("check --config entry.toml single").code, 2);
+}
+
+#[test]
+fn suggested_guards_can_be_pasted() {
+    let long = "a name with so many words that the line of its hint is full well before it has ended";
+    for (key, lock) in
+        [("x", "m"), ("row=7", "m"), ("x,y", "l=1,2"), ("-1", " m"), ("x\ty", "m"), (long, long)]
+    {
+        let section = |client: u8, f: &str, value: Option<u8>| {
+            let at = 10 * client;
+            [
+                json!({"process": client, "f": "acquire", "lock": lock, "start": at, "end": at + 1}),
+                json!({"process": client, "f": f, "key": key, "value": value, "start": at + 2, "end": at + 3}),
+                json!({"process": client, "f": "release", "lock": lock, "start": at + 4, "end": at + 5}),
+            ]
+        };
+        let stale = json!([section(0, "write", Some(1)), section(1, "read", None)].concat());
+        let folder = folder(&[("run", &stale.to_string())]);
+
+        let report = run_in(folder.path(), &["check", "-m", "entry", "run"]).out;
+        let (_, hint) = report.rsplit_once("--guards").unwrap();
+        let guards = hint.trim_start().lines().next().unwrap().trim_matches('\'');
+        let ran = run_in(folder.path(), &["check", "-m", "entry", "--guards", guards, "run"]);
+        assert_eq!(ran.code, 1, "{report}{}{}", ran.out, ran.err);
     }
 }
