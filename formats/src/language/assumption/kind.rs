@@ -75,8 +75,8 @@ kinds! {
         "it is a remark";
     Failure:
         "`\"success\":false` or `\"status\":\"failed\"` without a known refusal",
-        "an update had no effect, and a read without a result found nothing",
-        "the outcome of the update is unknown, and the read failed";
+        "an update had no effect, and a delete or a read without a result found nothing",
+        "the outcome of the update is unknown, the delete was refused, and the read failed";
     Version:
         "a `version` or `revision` that the reads suggest is a condition",
         "the expected version, which counts the writes of its key",

@@ -4,9 +4,10 @@
 //! | --- | --- | --- |
 //! | a no or "failed", with an error that is no known refusal | it had no effect | its outcome is unknown |
 //! | no success, on a read without a result | it found nothing | it failed |
+//! | no success, on a delete | it found nothing | it was refused |
 //!
 //! `"outcome":"fail"`, `:type :fail`, "aborted" and "rejected" promise that there was no effect, so they are no guesses.
-//! Neither is a no without an error. These are [`Refusals`].
+//! Neither is a no without an error on another update. These are [`Refusals`].
 
 use super::fields::is_blank_error;
 use crate::assumption::{Assumption, AssumptionKind, Change, Method, Refusals};
@@ -158,14 +159,21 @@ impl Failures {
         // The runner knows the outcomes of its calls.
         let all: Vec<&Group> =
             self.0.iter().filter(|group| !group.ops.is_empty() && !history.is_of_run()).collect();
-        let (errors, reads): (Vec<&Group>, Vec<&Group>) =
+        let (errors, misses): (Vec<&Group>, Vec<&Group>) =
             all.iter().partition(|group| group.form.error_field.is_some());
+        let (deletes, reads): (Vec<&Group>, Vec<&Group>) =
+            misses.iter().partition(|group| group.form.deletes());
 
-        let both = if errors.is_empty() || reads.is_empty() { Vec::new() } else { all };
+        let kinds = [&errors, &reads, &deletes].iter().filter(|groups| !groups.is_empty()).count();
+        let together = if kinds > 1 { all } else { Vec::new() };
         [
             (errors, ["the error of a failed call", "it had no effect", "its outcome is unknown"]),
             (reads, ["a read without success", "it found nothing", "it failed"]),
-            (both, ["a call without success", "it had no effect or found nothing", "its outcome is unknown"]),
+            (deletes, ["a delete without success", "it found nothing", "it was refused"]),
+            (
+                together,
+                ["a call without success", "it had no effect or found nothing", "its outcome is unknown"],
+            ),
         ]
         .into_iter()
         .filter_map(|(groups, wording)| assumption(history, &groups, wording))
@@ -215,7 +223,7 @@ fn assumption(
 
 impl Group {
     fn changes(&self, history: &History) -> impl Iterator<Item = Change> {
-        let deletes = Verb::called(&self.form.function) == Some(Verb::Delete);
+        let deletes = self.form.deletes();
         self.ops.iter().map(move |&op| Change {
             op,
             outcome: self.form.other(),
@@ -236,6 +244,10 @@ impl Group {
 }
 
 impl Form {
+    fn deletes(&self) -> bool {
+        Verb::called(&self.function) == Some(Verb::Delete)
+    }
+
     /// Whether the history says more about an operation than its record does.
     fn is_guessed(&self, history: &History, op: OpId) -> bool {
         let reads = history.function(op).returns_value();

@@ -90,7 +90,7 @@ fn has_definite_outcome(row: &Record) -> bool {
     row.outcome() != Some(Outcome::Ok)
 }
 
-/// Whether a no without an error may be that of a read which got no answer.
+/// Whether a no without an error may be that of a read which got no answer, or of a delete that was refused.
 fn may_be_failed_read(row: &Record, flag: &Field, source: &Source<'_>, writes_say_ok: bool) -> bool {
     let found = row.some(Member::Result).or(row.some(Member::Value));
     let is_empty = |found: &Datum| {
@@ -103,7 +103,7 @@ fn may_be_failed_read(row: &Record, flag: &Field, source: &Source<'_>, writes_sa
     let is_about_presence = match &*flag.name {
         name if name.eq_ignore_ascii_case(Member::Ok.name()) => {
             !writes_say_ok && (found.is_some() || source.format == Format::Porcupine)
-                || row.verb() != Some(Verb::Is(Function::Read))
+                || !matches!(row.verb(), Some(Verb::Is(Function::Read) | Verb::Delete))
         }
         name => Member::called(name).is_none(),
     };
