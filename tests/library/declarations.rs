@@ -148,6 +148,44 @@ fn registers_never_change_a_verdict_on_one_order() {
 }
 
 #[test]
+fn a_weak_model_does_not_pass_the_results_of_writes_unchecked() {
+    // The second client lags, so the calls are not linearizable.
+    let recorded = |replaced| {
+        let recorder = Recorder::<Slots>::default();
+        let mut first = recorder.client();
+        let mut second = recorder.client();
+        first.invoke(Op::Swap(0, 3)).ok(0);
+        first.invoke(Op::Swap(0, 4)).ok(replaced);
+        second.invoke(Op::Load(0)).ok(3);
+        recorder.finish()
+    };
+    let acknowledging = Slots::new([0; 2], |slots, op| match *op {
+        Op::Swap(slot, value) => {
+            slots[slot] = value;
+            0
+        }
+        _ => slots[0],
+    })
+    .registers(0, |op, ret| match *op {
+        Op::Swap(key, value) => Some(RegisterCall::Write { key, value }),
+        _ => Some(RegisterCall::Read { key: 0, value: ret.copied() }),
+    });
+
+    for model in [Model::Causal, Model::Fifo, Model::Cache, Model::CLIENT_CENTRIC] {
+        for (spec, replaced, is_doubted) in [
+            (&on_registers(2), 3, false),
+            (&on_registers(2), 0, true),
+            (&on_registers(2), 77, true),
+            (&acknowledging, 0, false),
+            (&acknowledging, 77, true),
+        ] {
+            let (verdict, report) = checked(&recorded(replaced), spec, model);
+            assert_eq!((verdict, doubts_spec(&report)), (Verdict::Consistent, is_doubted), "{report}");
+        }
+    }
+}
+
+#[test]
 fn no_feature_of_a_recording_skips_the_step() {
     for (feature, replaced) in
         ["level", "version", "crash"].into_iter().flat_map(|feature| [(feature, 3), (feature, 77)])

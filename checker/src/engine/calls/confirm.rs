@@ -1,4 +1,4 @@
-//! Compares the declared reads and registers of a user's spec with its step, for a model of one total order.
+//! Compares the declared reads and registers of a user's spec with its step.
 //!
 //! # Problem
 //! These declarations make a check fast. If one of them is wrong, so is the verdict.
@@ -10,6 +10,9 @@
 //! history is an error.
 //!
 //! A step may forbid more than its registers, such as a wrong result of a write. That is no contradiction but a violation.
+//!
+//! The other models see only the registers, which have no result for a write. If such a result says something, as a previous value
+//! does, their pass stands only if the step finds one order of all calls.
 //!
 //! # Complexity
 //! A few steps for each call.
@@ -23,11 +26,12 @@ use crate::engine::total_order::SEARCH;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter};
+use crate::model::Model;
 use crate::problem::calls::{CallError, CallRecording, Searched, StepBounds};
 use crate::problem::parts::merge;
-use crate::spec::{SequentialSpec, SpecKind};
+use crate::spec::{RegisterCall, SequentialSpec, SpecKind};
 use crate::verdict::Decision;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// A step copies the states of all parts in its search. A search may make this many such copies for each of
 /// its calls, and a short one counts as having [`FEWEST_CALLS`].
@@ -47,7 +51,9 @@ pub fn confirm_by_step(
     judgement: &mut Judgement,
     limits: &Limits,
 ) -> Result<Option<String>, CallError> {
-    let Some(bounds) = recording.step_bounds(judgement.model) else { return Ok(None) };
+    let Some(bounds) = recording.step_bounds(judgement.model) else {
+        return doubt_results_of_writes(recording, judgement, limits);
+    };
     if judgement.is_replayed && !recording.is_versioned(bounds.model) {
         return Ok(None);
     }
@@ -66,6 +72,68 @@ pub fn confirm_by_step(
         Decision::Violated(refutation) => audit.violation(refutation, judgement.spec, &mut judgement.notes),
         _ => Ok(warning),
     }
+}
+
+/// The warning about a pass of a model without one order, if it has left the result of a write unchecked.
+fn doubt_results_of_writes(
+    recording: &CallRecording<'_>,
+    judgement: &Judgement,
+    limits: &Limits,
+) -> Result<Option<String>, CallError> {
+    if !matches!(judgement.verdict, Decision::Consistent(_)) {
+        return Ok(None);
+    }
+    let meter = Meter::start(limits);
+    let Some(write) = write_with_result(recording) else { return Ok(None) };
+
+    let model = judgement.model;
+    let ignores_times = !model.needs_times() || model == Model::Eventual;
+    for order in [Model::Linearizable].into_iter().chain(ignores_times.then_some(Model::Sequential)) {
+        let calls = recording.searched_by_time(order);
+        let found = by_steps(&recording.spec, calls, order, &meter.rest_of(limits), Effort::Brief)?;
+        if matches!(found.verdict, Decision::Consistent(_)) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(format!(
+        "{model} does not check the result of a write, such as call {write} ({}), and the spec's step has found no order \
+         that explains the results; let writes return a constant, or record a read beside each",
+        recording.describe(write)
+    )))
+}
+
+/// The first declared write whose result the step refuses in some state. It tries the initial one, and those before and after the
+/// write if all writes happen as they are listed. A constant acknowledgement is legal in all of them.
+fn write_with_result(recording: &CallRecording<'_>) -> Option<usize> {
+    let CallRecording { spec, calls, .. } = recording;
+    if spec.has_exact_declarations() || spec.built_in(&[]).is_some() {
+        return None;
+    }
+    let declared = spec.registers(&recording.with_results())?.calls;
+    let is_write = |&at: &usize| {
+        matches!(declared[at], RegisterCall::Write { .. }) && calls[at].outcome != Outcome::Fail
+    };
+
+    let step = |state: &_, at: usize, ret| {
+        let mut next = Vec::new();
+        spec.step(state, &calls[at].op, ret, &mut next);
+        next.pop()
+    };
+    let initial = spec.initial();
+    let mut states = FxHashMap::default();
+    let parts = recording.parts();
+
+    (0..declared.len()).filter(is_write).find(|&at| {
+        let before = states.remove(&parts[at]).unwrap_or_else(|| spec.initial());
+        let after = step(&before, at, None);
+
+        // A state may refuse the write itself, as one without its lock does.
+        let refuses_result =
+            |state| step(state, at, calls[at].ret.as_ref()).is_none() && step(state, at, None).is_some();
+        let is_refused = [&initial, &before].into_iter().chain(&after).any(refuses_result);
+        states.insert(parts[at], after.unwrap_or(before));
+        is_refused
+    })
 }
 
 struct Audit<'r, 'a> {

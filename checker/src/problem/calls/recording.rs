@@ -200,7 +200,7 @@ impl<'a> CallRecording<'a> {
     }
 
     /// The operation of each call, with its result if that is known.
-    pub(super) fn with_results(&self) -> Vec<(&Term<'a>, Option<&Term<'a>>)> {
+    pub(crate) fn with_results(&self) -> Vec<(&Term<'a>, Option<&Term<'a>>)> {
         self.calls.iter().map(|call| (&call.op, call.ret.as_ref())).collect()
     }
 
