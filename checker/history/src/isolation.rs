@@ -20,7 +20,7 @@ pub use bridge::{
 };
 pub use core_models::CoreCheck;
 pub use details::Details;
-pub use earlier::Positions;
+pub use earlier::{KeyNumbers, Positions};
 pub use evidence::{Refuted, Witnessed, explains, refutes};
 pub use levels::{has_lists, has_transactions, level_of, meant_by};
 pub use prepared::Prepared;

@@ -12,8 +12,8 @@ use tribunal_history::evidence::json::PLAIN;
 use tribunal_history::evidence::{Certificate, Refutation, Witness};
 use tribunal_history::history::{Datum, History};
 use tribunal_history::isolation::{
-    Anomaly, Because, Level, Proof, ReadFrom, Refuted, Step, Violation, Why, Witness as Order, Witnessed,
-    has_key,
+    Anomaly, Because, KeyNumbers, Level, Proof, ReadFrom, Refuted, Step, Violation, Why, Witness as Order,
+    Witnessed, has_key,
 };
 
 #[derive(Deserialize)]
@@ -157,8 +157,9 @@ fn find(history: &History, raw: &RawValue) -> Result<u32, CertificateError> {
     match parse_value(raw.get()) {
         Some(Datum::Int(number)) => {
             let number = u32::try_from(number).map_err(|_| missing())?;
-            // Elements of sets and rows of tables are numbered after the history's keys.
-            if has_key(history, number) { Ok(number) } else { Err(missing()) }
+            // Elements of sets and rows of tables are numbered after the history's keys. The verifier translates earlier numbers.
+            let had_key = || KeyNumbers::of(history).iter().any(|keys| keys.today(number).is_some());
+            if has_key(history, number) || had_key() { Ok(number) } else { Err(missing()) }
         }
         _ => Err(missing()),
     }

@@ -1,13 +1,53 @@
-//! Evidence about transactions, with the positions that release bc20dca gave to reads.
+//! Evidence about transactions, with the positions that release bc20dca gave to reads, and its numbers of keys.
 //!
 //! A scan is one read for each row. Today they stand in the order of the rows' names. Then they stood in the order in which the
 //! history first named the rows, and an account that a read left out was not read.
 
 use super::{Anomaly, Bridge, Proof, ReadFrom, Refuted, Witness, Witnessed};
-use crate::history::History;
+use crate::history::{Datum, Function, History, KeyId};
 use rustc_hash::FxHashMap;
 use tribunal_transactions::certificate::Names;
 use tribunal_transactions::history::{Op, TransactionOutcome};
+
+/// For each key of then, today's number.
+pub struct KeyNumbers(Vec<Option<u32>>);
+
+impl KeyNumbers {
+    /// The numberings that a history may have had, if they differ from today's. Jepsen's G2 workload had an unused key before the
+    /// scan of each pair of rows, or only before the first if it was not read as keyed.
+    pub fn of(history: &History) -> Vec<Self> {
+        let is_insert =
+            |op| history.micros(op).map(|micro| micro.function).eq([Function::Read, Function::Write]);
+        if !history.ops().all(is_insert) {
+            return Vec::new();
+        }
+
+        let mut keyed = Vec::new();
+        let mut unkeyed = vec![None];
+        for key in (0..history.key_count()).map(KeyId::from_index) {
+            let is_scan = matches!(history.values().get(history.key_name(key)), Some(Datum::Map(_)));
+            if is_scan {
+                keyed.push(None);
+            }
+            keyed.push(Some(key.0));
+            unkeyed.push(Some(key.0));
+        }
+        if keyed.contains(&None) { vec![Self(keyed), Self(unkeyed)] } else { Vec::new() }
+    }
+
+    /// Today's number of a key, unless it was unused.
+    pub fn today(&self, then: u32) -> Option<u32> {
+        *self.0.get(then as usize)?
+    }
+
+    /// A violation with today's numbers.
+    pub fn refuted(&self, refuted: &Refuted) -> Option<Refuted> {
+        let key = |then| self.today(then).unwrap_or(then);
+        let violation =
+            refuted.0.renamed(&Names { transaction: &Some, position: &|_, same| same, key: &key })?;
+        Some(Refuted(Box::new(violation)))
+    }
+}
 
 /// The transactions of a history, and where their steps are today.
 pub struct Positions {

@@ -1,7 +1,7 @@
 //! Certificates that number operations and reads as release bc20dca did.
 //!
-//! Problem: a certificate names operations by number, and reads by their position in a transaction. It does not say which release
-//! wrote it. These numbers have changed for drains, for scans, and where a reader adds reads without a result. So a certificate that
+//! Problem: a certificate names operations and keys by number, and reads by their position in a transaction. It does not say which release
+//! wrote it. These numbers have changed for drains, for scans, for the G2 workload, and where a reader adds reads without a result. So a certificate that
 //! does not verify as it stands is translated.
 //!
 //! # Why it is sound
@@ -12,7 +12,7 @@ mod drains;
 
 use super::{Certificate, Refutation, View, Witness};
 use crate::history::{Function, History, OpId, Outcome};
-use crate::isolation::Positions;
+use crate::isolation::{KeyNumbers, Positions};
 
 /// What a certificate may mean in today's numbers. Nothing, if those of this history have not changed.
 pub(super) fn translations(history: &History, certificate: &Certificate) -> Vec<Certificate> {
@@ -22,8 +22,13 @@ pub(super) fn translations(history: &History, certificate: &Certificate) -> Vec<
             guesses.into_iter().flatten().map(Witness::Transactions).map(Certificate::Witness).collect()
         }
         Certificate::Refutation(Refutation::Transactions(refuted)) => {
-            let guess = Positions::new(history).and_then(|positions| positions.refuted(refuted));
-            guess.into_iter().map(Refutation::Transactions).map(Certificate::Refutation).collect()
+            let mut guesses =
+                Vec::from_iter(KeyNumbers::of(history).iter().filter_map(|keys| keys.refuted(refuted)));
+            if let Some(positions) = Positions::new(history) {
+                let moved = guesses.iter().chain([refuted]).filter_map(|guess| positions.refuted(guess));
+                guesses.extend(Vec::from_iter(moved));
+            }
+            guesses.into_iter().map(Refutation::Transactions).map(Certificate::Refutation).collect()
         }
         Certificate::Witness(witness) if history.drains().is_empty() => {
             with_added_reads(history, witness).into_iter().map(Certificate::Witness).collect()
