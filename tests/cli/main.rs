@@ -2,6 +2,8 @@
 
 mod action;
 mod again;
+#[path = "../released/archives.rs"]
+mod archives;
 mod certify;
 mod ci;
 mod config;

@@ -1,11 +1,13 @@
 //! Rebuilds the full folder of each release.
 //!
-//! `releases.txt` has the order of the releases. A folder in `stored/` has the files that differ from the
+//! `releases.txt` has the order of the releases. An archive in `stored/` has the files that differ from the
 //! release before, and its `removed.txt` lists those that are gone. `tool/deltas.py` writes all of these.
 
+use crate::archives;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use tempfile::TempDir;
 
 /// Where each file is stored, by its path in the full folder.
@@ -14,6 +16,8 @@ type Sources = BTreeMap<PathBuf, PathBuf>;
 pub(crate) struct Release {
     pub(crate) name: &'static str,
     sources: Sources,
+    /// The folder that the sources are in.
+    _unpacked: Rc<TempDir>,
 }
 
 impl Release {
@@ -35,17 +39,18 @@ impl Release {
 }
 
 pub(crate) fn releases() -> Vec<Release> {
-    let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/stored");
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored");
+    let unpacked = Rc::new(archives::unpack(stored));
 
     let mut releases = Vec::new();
     let mut sources = Sources::new();
     for line in include_str!("releases.txt").lines().filter(|line| !line.starts_with('#')) {
         let (name, count) = line.split_once(' ').expect("a name and a count");
-        apply_delta(&stored.join(name), &mut sources);
+        apply_delta(&unpacked.path().join(name), &mut sources);
 
         // Tests skip what a release does not have, so they would not notice a lost file.
         assert_eq!(sources.len().to_string(), count, "the number of files of {name}");
-        releases.push(Release { name, sources: sources.clone() });
+        releases.push(Release { name, sources: sources.clone(), _unpacked: Rc::clone(&unpacked) });
     }
 
     assert_eq!(releases.len(), fs::read_dir(stored).unwrap().count(), "releases.txt lists every release");

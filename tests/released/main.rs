@@ -1,10 +1,11 @@
 //! Stored files open in every later release: today's code on the files that each release wrote or accepted.
 //!
-//! `tests/released/add COMMIT` makes the folder of a release in `stored/`, with the files that differ from
+//! `tests/released/add COMMIT` makes the archive of a release in `stored/`, with the files that differ from
 //! the release before. They are never edited.
 
 #[cfg(all(unix, feature = "run"))]
 mod adapters;
+mod archives;
 mod calls;
 mod deltas;
 mod fields;

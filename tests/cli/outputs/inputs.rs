@@ -135,7 +135,7 @@ fn a_conversion_without_a_loss_is_made_in_place() {
 
 #[test]
 fn a_recording_is_never_replaced_but_its_copies_are() {
-    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored");
+    let stored = crate::archives::unpack(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored"));
     let recordings = [
         "68887dfc/run/register-lossy.jsonl",
         "68887dfc/run/scenarios.jsonl",
@@ -143,7 +143,7 @@ fn a_recording_is_never_replaced_but_its_copies_are() {
         "3a1aac3f/calls/registers.jsonl",
     ];
     let of_harness = "{\"tribunal\":1}\n{\"type\":\"invoke\",\"process\":0,\"f\":\"read\"}\n".to_owned();
-    let recordings = recordings.map(|name| read_to_string(Path::new(stored).join(name)).unwrap());
+    let recordings = recordings.map(|name| read_to_string(stored.path().join(name)).unwrap());
 
     for recording in recordings.iter().chain([&of_harness]) {
         let folder = folder(&[("run", recording), ("bad", VIOLATED)]);

@@ -190,7 +190,8 @@ fn a_report_replaces_no_history_or_mapping() {
 #[ignore = "slow: runs the program for each output"]
 fn the_results_of_every_release_are_replaced() {
     let folder = folder(&[("good", CONSISTENT)]);
-    for release in read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored")).unwrap() {
+    let stored = crate::archives::unpack(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored"));
+    for release in read_dir(stored.path()).unwrap() {
         let release = release.unwrap().path();
         for name in ["array.json", "results.jsonl", "profile.jsonl", "shard-1.jsonl"] {
             write(folder.path().join("out"), read(release.join(name)).unwrap()).unwrap();

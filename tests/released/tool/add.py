@@ -18,6 +18,9 @@ from stored import Store
 
 RELEASED = ROOT / "tests" / "released"
 
+# It cannot read Jepsen's G2 workload.
+FIRST_RELEASE = "3a1aac3f"
+
 # The modules of the test that save calls, each with a file that a release must have to compile it.
 HARNESS = {
     "calls": "src/lib.rs",
@@ -71,6 +74,8 @@ def store(release: Release) -> None:
 
     files = Store(release.program, release.source, folder)
     files.write()
+    if release.name != FIRST_RELEASE:
+        files.g2_certificates()
     if files.program.has("check", "--mapping"):
         mapped.write(files)
     if files.program.has("check", "--join"):

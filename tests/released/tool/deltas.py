@@ -1,7 +1,9 @@
-"""Stores the folder of each release as its difference from the release before. `deltas.rs` rebuilds it."""
+"""Stores each release as an archive of its difference from the release before. `deltas.rs` rebuilds it."""
 
-import shutil
+import gzip
+import io
 import stat
+import tarfile
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,7 +19,7 @@ REMOVED = "removed.txt"
 
 @dataclass(frozen=True)
 class File:
-    """What git keeps of a file."""
+    """What an archive keeps of a file."""
 
     content: bytes
     is_executable: bool
@@ -44,7 +46,7 @@ def read_releases() -> dict[str, Files]:
     releases = {}
     files: Files = {}
     for name, count in rows:
-        files = files | read_folder(STORED / name)
+        files = files | read_archive(archive_of(name))
         if removed := files.pop(REMOVED, None):
             for path in removed.content.decode().splitlines():
                 del files[path]
@@ -58,7 +60,7 @@ def write_releases(releases: dict[str, Files]) -> None:
     """Writes the delta of each release, and their order."""
     before: Files = {}
     for name, files in releases.items():
-        write_folder(STORED / name, delta(before, files))
+        write_archive(archive_of(name), delta(before, files))
         before = files
 
     ORDER.write_text(HEADER + "".join(f"{name} {len(files)}\n" for name, files in releases.items()))
@@ -83,11 +85,32 @@ def read_folder(folder: Path) -> Files:
     return files
 
 
-def write_folder(folder: Path, files: Files) -> None:
-    """Replaces a folder with these files."""
-    shutil.rmtree(folder, ignore_errors=True)
-    for name, file in files.items():
-        path = folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(file.content)
-        path.chmod(0o755 if file.is_executable else 0o644)
+def archive_of(release: str) -> Path:
+    """Where the delta of a release is stored."""
+    return STORED / f"{release}.tar.gz"
+
+
+def read_archive(path: Path) -> Files:
+    """The files of an archive."""
+    files = {}
+    with tarfile.open(path) as archive:
+        for member in archive:
+            content = archive.extractfile(member)
+            assert content, f"{member.name} in {path.name} is no file"
+            files[member.name] = File(content.read(), is_executable=bool(member.mode & stat.S_IXUSR))
+    return files
+
+
+def write_archive(path: Path, files: Files) -> None:
+    """Replaces an archive, unless it has these files already. Another zlib would compress them differently."""
+    if path.exists() and read_archive(path) == files:
+        return
+
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        for name, file in sorted(files.items()):
+            member = tarfile.TarInfo(name)
+            member.size = len(file.content)
+            member.mode = 0o755 if file.is_executable else 0o644
+            archive.addfile(member, io.BytesIO(file.content))
+    path.write_bytes(gzip.compress(packed.getvalue(), mtime=0))

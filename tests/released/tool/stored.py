@@ -298,6 +298,21 @@ class Store:
         certificate = self.certified("used-up.csv", text, "linearizable")
         assert certificate["kind"] == "used-up", "the history has another kind of certificate"
 
+    def g2_certificates(self) -> None:
+        """Violations of Jepsen's G2 workload. They name their keys by numbers, which depend on the release."""
+        pairs = [(7, "[1 nil]", "ok"), (7, "[nil 2]", "fail"), (8, "[nil 3]", "ok")]
+        write_skew = [*pairs, (9, "[4 nil]", "ok"), (9, "[nil 5]", "ok")]
+        same_table = [*pairs, (9, "[4 nil]", "ok"), (9, "[5 nil]", "ok")]
+
+        for name, inserts in [("g2-write-skew", write_skew), ("g2-same-table", same_table)]:
+            events = [
+                f"{{:process {client}, :type :{outcome if is_response else 'invoke'}, :f :insert, :value [{pair} {ids}]}}\n"
+                for is_response in (False, True)
+                for client, (pair, ids, outcome) in enumerate(inserts)
+            ]
+            certificate = self.certified(f"{name}.edn", "".join(events), "serializable")
+            assert "anomaly" in certificate, f"{name} is not violated"
+
     def certified(self, history: str, text: str, model: str) -> Json:
         """Writes a history and its result, which is certified and merged. Returns the certificate."""
         (self.folder / history).write_text(text)

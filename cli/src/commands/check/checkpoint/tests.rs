@@ -1,5 +1,8 @@
 //! A run continues from a file exactly as it was written, or refuses the file and names it.
 
+#[path = "../../../../../tests/released/archives.rs"]
+mod archives;
+
 use super::*;
 
 fn header(model: &str) -> Header {
@@ -94,8 +97,9 @@ fn a_much_later_version_opens_the_stored_file_of_each_release() {
     (later["version"], later["judged_by"]) = ("3.7.0".into(), "3.7.0".into());
     let later: Header = serde_json::from_value(later).unwrap();
 
-    let pattern = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released/stored/**/*.checkpoint");
-    let files = Vec::from_iter(glob::glob(pattern).unwrap().map(Result::unwrap));
+    let stored = archives::unpack(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released/stored"));
+    let pattern = format!("{}/**/*.checkpoint", stored.path().display());
+    let files = Vec::from_iter(glob::glob(&pattern).unwrap().map(Result::unwrap));
     assert!(files.len() > 40);
     for file in files {
         let content = form::read(&std::fs::read(&file).unwrap(), &later);
