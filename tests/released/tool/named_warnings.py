@@ -34,6 +34,8 @@ CHECKS = {
     "few-values": "--model sequential few-values.csv",
     "shared-client": "shared-client.jsonl",
     "unchecked-locks": "--model release sound.csv",
+    "data-race": "--model release data-race.csv",
+    "wrong-lock": "--model entry --guards x=m wrong-lock.csv",
 }
 
 # The same for the warnings about a whole job, which no result lists unless they are denied.
