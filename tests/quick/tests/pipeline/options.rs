@@ -52,8 +52,12 @@ fn strict_holds_each_history_to_all_its_expectations() {
 fn a_name_of_two_models_needs_transactions() {
     let transactions = r#"{"process":0,"f":"txn","value":[["w","x",1],["w","y",1]],"start":0,"end":5}
         {"process":1,"f":"txn","value":[["r","x",1],["r","y",1]],"start":3,"end":9}"#;
+    let single = r#"{"type":"invoke","process":0,"f":"write","value":1}
+        {"type":"invoke","process":1,"f":"read"}
+        {"type":"ok","process":0,"f":"write","value":1}
+        {"type":"ok","process":1,"f":"read","value":1}"#;
     let entry = "[[history]]\nname = '*'\nmodel = 'PC'";
-    let folder = folder(&[("single", VIOLATED), ("transactions", transactions), ("entry.toml", entry)]);
+    let folder = folder(&[("single", single), ("transactions", transactions), ("entry.toml", entry)]);
     let run = |command: &str| run_in(folder.path(), &Vec::from_iter(command.split(' ')));
 
     for (name, level, other) in
