@@ -5,7 +5,7 @@
 use crate::pipeline::{Case, Pipeline};
 use crate::supervisor::allowance_for;
 use crate::{RecorderFacts, conclusion};
-use tribunal_checker::advice::Message;
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::history::{Function, History, HistoryField};
 use tribunal_checker::isolation::has_transactions;
 use tribunal_checker::model::{Model, implied};
@@ -46,9 +46,10 @@ impl Pipeline {
             TimeUnit | TimeNotation if history.ticks_per_second().is_none() => None,
             TimeUnit | TimeNotation => in_jsonl("its times have a unit"),
             Lanes if history.lanes().is_empty() => None,
-            Skew => {
-                Some(Message::new("it has a clock error").help("give --clock-error to the check instead"))
-            }
+            Skew => Some(
+                Message::new("it has a clock error")
+                    .help(say("give ") + Setting::CLOCK_ERROR + " to the check instead"),
+            ),
             // The output says that its times only count the events, so nothing is measured in them.
             EventTimes | CountsEvents => None,
             // Only reports and the verifier use these.

@@ -1,6 +1,6 @@
 //! Banks under isolation levels, and the verifier's own look at their recording.
 
-use crate::support::{folder, objects, run_in};
+use crate::support::{folder, objects, run_in, said};
 use tribunal::{Model, SpecKind};
 use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
@@ -56,6 +56,18 @@ fn a_transfer_that_a_killed_run_did_not_record_is_no_violation() {
     );
     let verdicts = Vec::from_iter(objects(&ran.out).into_iter().map(|result| result["verdict"].clone()));
     assert_eq!(verdicts, ["unknown"; 2]);
+}
+
+#[test]
+fn a_bank_whose_total_is_too_large_is_refused() {
+    let half = 1_i64 << 60;
+    let text = format!(
+        r#"{{"tribunal":1,"spec":"bank","initial":{{"ann":{half},"bob":{half}}}}}
+{{"process":0,"f":"transfer","value":{{"from":"ann","to":"bob","amount":{half}}},"start":5,"end":8}}
+"#
+    );
+    let ran = run_in(folder(&[("h", &text)]).path(), &["check", "h"]);
+    assert!(ran.code == 2 && said(&ran).contains("total below 2^61"), "{}{}", ran.out, ran.err);
 }
 
 fn read(text: &str) -> History {

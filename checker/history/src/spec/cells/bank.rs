@@ -32,7 +32,8 @@ pub(in crate::spec) const EXAMPLE: &str = r#"{"tribunal":1,"initial":{"ann":50,"
 {"process":2,"f":"read","value":{"ann":35,"bob":65},"start":20,"end":30}
 "#;
 
-const STARTS_WITH: &str = "what each account holds, by name, such as {\"ann\":50,\"bob\":50}";
+const STARTS_WITH: &str =
+    "what each account holds, by name, such as {\"ann\":50,\"bob\":50}, with a total below 2^61";
 
 pub(super) const RULES: Rules = Rules {
     kind: SpecKind::Bank,
@@ -51,6 +52,9 @@ pub(super) const RULES: Rules = Rules {
 /// The accounts by name, with their initial balances. An account's cell is its position among them.
 fn accounts(history: &History, value: Value) -> Option<Vec<(Box<str>, Value)>> {
     let Some(Datum::Map(pairs)) = history.values().get(value) else { return None };
+    // One account may come to hold all the money, so the total must fit a cell too.
+    let add = |total: i64, pair: &(Box<str>, Datum)| total.checked_add(amount(&pair.1)?.as_small_int()?);
+    Value::small_int(pairs.iter().try_fold(0, add)?)?;
     pairs.into_iter().map(|(name, held)| Some((name, amount(&held)?))).collect()
 }
 
