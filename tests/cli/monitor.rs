@@ -126,9 +126,11 @@ fn an_attempt_may_have_been_refused_before_its_answer_comes() {
             + &event("ok", 1, "release", "");
         let no = event("ok", 0, "acquire", ",\"ok\":false");
         let fenced = begin.clone() + &no + &event("ok", 1, "acquire", ",\"fence\":7");
-        for stream in [begin + &held + &no, fenced] {
+        // A semaphore has no rule for a fencing token, so that pass is in doubt.
+        let fenced_code = if spec == "semaphore" { 4 } else { 0 };
+        for (stream, expected) in [(begin + &held + &no, 0), (fenced, fenced_code)] {
             let (code, told) = result(&["--spec", spec], &stream);
-            assert_eq!((code, &told["verdict"]), (0, &"consistent".into()), "{spec}");
+            assert_eq!((code, &told["verdict"]), (expected, &"consistent".into()), "{spec}");
         }
         // Nobody had it yet.
         let (code, told) = result(&["--spec", spec], &(event("invoke", 0, "acquire", "") + &no));

@@ -117,7 +117,7 @@ fn versions_are_the_remedy_for_few_values() {
 fn a_format_without_versions_does_not_drop_them() {
     let [(name, lines), ..] = in_each_format(1);
     let (code, report) = said(&[(name, &format!("{HEADER}{lines}"))], "convert --format edn a.jsonl");
-    assert!(code == 2 && report.contains("only jsonl holds versions"), "{report}");
+    assert!(code == 2 && report.contains("it has versions; write jsonl instead"), "{report}");
 }
 
 #[test]

@@ -125,7 +125,8 @@ fn agrees<S: SavedSpec>(
 
         let guards = &GUARDS[..if seed % 4 == 0 { 0 } else { GUARDS.len() }];
         for model in CORE {
-            let check = Check::new(model).guards(guards.to_vec());
+            // These specs let anybody take a lock, which a file does not say.
+            let check = Check::new(model).guards(guards.to_vec()).allow(WarningKind::UncheckedLocks);
             let typed = check.calls(&calls, spec);
             verdicts.push(verdict(&typed));
 

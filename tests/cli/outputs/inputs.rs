@@ -114,7 +114,6 @@ fn a_conversion_in_place_loses_nothing() {
 
 #[test]
 fn a_conversion_without_a_loss_is_made_in_place() {
-    // EDN is read by the positions of its events, so only these times survive it.
     let folder = folder(&[("good", "0: W(x)7@[0,1]\n1: R(x)7@[2,3]\n"), ("timed", CONSISTENT)]);
     let formats = ["jsonl", "edn", "hist"];
 
@@ -130,7 +129,8 @@ fn a_conversion_without_a_loss_is_made_in_place() {
 
     assert_eq!(run_in(folder.path(), &["convert", "timed", "--format", "edn", "-o", "edn"]).code, 0);
     let ran = run_in(folder.path(), &["convert", "edn", "-o", "edn"]);
-    assert!(ran.code == 2 && ran.err.contains("would lose `9`"), "{}", ran.err);
+    let converted = read_to_string(folder.path().join("edn")).unwrap();
+    assert!(ran.code == 0 && converted.contains("\"start\":0,\"end\":9"), "{converted}{}", ran.err);
 }
 
 #[test]

@@ -72,15 +72,18 @@ fn times_keep_their_unit() {
     };
     let dates = ["01", "02", "03", "04", "11", "12"].map(|second| format!("2026-03-01T10:00:{second}Z"));
 
-    for text in [
-        table("_s", ["1", "2", "3", "4", "11", "12"]),
-        table("_ms", ["1000.5", "2000.5", "3000.5", "4000.5", "11000.5", "12000.5"]),
-        table("", dates.each_ref().map(String::as_str)),
+    for (text, last_end) in [
+        (table("_s", ["1", "2", "3", "4", "11", "12"]), 12_000_000_000_u64),
+        (table("_ms", ["1000.5", "2000.5", "3000.5", "4000.5", "11000.5", "12000.5"]), 12_000_500_000),
+        (table("", dates.each_ref().map(String::as_str)), 1_772_359_212_000_000_000),
     ] {
         let expected = staleness(&text);
         assert!(expected.starts_with("7 s"), "{expected}");
         assert_eq!(staleness(&convert(&text, &[]).out), expected, "{text}");
-        assert!(convert(&text, &["--format", "edn"]).out.contains("000000, :index 5}"), "{text}");
+        assert!(
+            convert(&text, &["--format", "edn"]).out.contains(&format!(":time {last_end}, :index 5")),
+            "{text}"
+        );
     }
 }
 
