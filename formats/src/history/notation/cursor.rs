@@ -349,12 +349,10 @@ impl<'a> Cursor<'a> {
 
     /// Reads `>7` or `>true`, if the function has such a result.
     fn result(&mut self, mut operation: Operation) -> Result<Operation, Wrong> {
-        use Function::{Acquire, Add, Cas, Contains, Echo, Inc, Release, Remove};
-
-        if matches!(operation.function, Inc | Echo) && self.arrow() {
+        if super::names::takes_result(operation.function) && self.arrow() {
             operation.returned = self.value("")?;
         }
-        if matches!(operation.function, Add | Remove | Contains | Acquire | Release | Cas) && self.arrow() {
+        if super::names::takes_answer(operation.function) && self.arrow() {
             operation.answer = Some(match self.value("")? {
                 Some(Datum::Bool(answer)) => answer,
                 _ => return Err(Wrong::new(self.at, "the answer, `>true` or `>false`")),

@@ -32,6 +32,17 @@ pub(super) const NAMES: &[(Function, &str, bool)] = &[
     (Function::Echo, "Echo", false),
 ];
 
+/// Whether a function may be followed by `>7`.
+pub(super) fn takes_result(function: Function) -> bool {
+    matches!(function, Function::Inc | Function::Echo)
+}
+
+/// Whether a function may be followed by `>true` or `>false`.
+pub(super) fn takes_answer(function: Function) -> bool {
+    use Function::{Acquire, Add, Cas, Contains, Release, Remove};
+    matches!(function, Add | Remove | Contains | Acquire | Release | Cas)
+}
+
 /// The function and the shared mode of a name, in any case. A function also goes by its full name.
 pub(super) fn named(word: &str) -> Option<(Function, bool)> {
     const LOCKING: &[(Function, &str, bool)] = &[

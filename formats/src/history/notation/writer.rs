@@ -4,7 +4,7 @@
 //! shape. Otherwise each operation gets its interval.
 
 use super::cursor::plain;
-use super::names::NAMES;
+use super::names::{NAMES, takes_answer, takes_result};
 use super::values::spells_nil;
 use super::{name, tokens};
 use crate::error::WriteError;
@@ -289,6 +289,10 @@ fn operation(history: &History, op: OpId) -> Result<String, WriteError> {
     }
     if function.is_sync() && micro.value.is_known() {
         return Err(refusal(history, op, "has a lease"));
+    }
+    let loses_result = history.returned(op).is_known() && !takes_result(function) && !function.is_sync();
+    if loses_result || (history.answer(op).is_some() && !takes_answer(function)) {
+        return Err(refusal(history, op, "has a result"));
     }
     if history.returned(op).is_known() {
         let separator = if function.is_sync() { "" } else { ">" };

@@ -37,10 +37,7 @@ fn events_come_back() {
     let (first, second) = (history(EVENTS), history(&once));
     assert_eq!(meaning(&first), meaning(&second));
     assert_eq!(first.events()[0].kind, second.events()[0].kind);
-    assert!(
-        once.starts_with("[{:type :invoke, :f :write, :value 3, :process 0, :time 0, :index 0}\n {"),
-        "{once}"
-    );
+    assert!(once.starts_with("[{:type :invoke, :f :write, :value 3, :process 0, :index 0}\n {"), "{once}");
 }
 
 #[test]
