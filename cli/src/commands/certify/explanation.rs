@@ -39,6 +39,7 @@ pub(super) fn verify(
     if stored.claims.is_empty() {
         return Ok(Verification::Verified);
     }
+    let checked = model;
     let (model, spec) = match stored.claims_about {
         Some(About { model, spec }) => {
             Model::from_name(&model).zip(SpecKind::from_name(&spec)).ok_or_else(|| {
@@ -58,7 +59,10 @@ pub(super) fn verify(
     // Blame must agree with all proofs, also with those that follow it.
     claims.sort_by_key(|(_, claim)| matches!(claim, Claim::Misfit { .. }));
 
-    let history = settled(clocked(history, model, options.settle), model);
+    // A core model that refutes an isolation level has seen the transactions of a bank, and not its transfers.
+    let is_of_level = matches!(checked, Model::Isolation(_)) && !matches!(model, Model::Isolation(_));
+    let view = if is_of_level && spec == SpecKind::MultiRegister { checked } else { model };
+    let history = settled(clocked(history, view, options.settle), model);
     let mut verifier = Verifier::new(&history, model, spec, options).for_stored_claims();
     for (which, claim) in &claims {
         match verifier.accept(claim) {
