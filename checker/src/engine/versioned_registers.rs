@@ -216,7 +216,7 @@ impl<'a> Search<'a> {
                     Err(more) => suspects.extend(more),
                 }
                 for (at, twin) in later.iter().enumerate().rev() {
-                    if supposed.version(twin.write).is_none() {
+                    if twin.is_free_in(&supposed) {
                         meter.spend(supposed.len())?;
                         open.push((twins::supposing(supposed.clone(), &[*twin]), &later[at + 1..]));
                     }

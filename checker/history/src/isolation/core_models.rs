@@ -33,7 +33,12 @@ impl CoreCheck {
     #[must_use]
     pub fn all(history: &History, spec: SpecKind) -> Vec<Self> {
         let is_of_single_steps = spec == SpecKind::MultiRegister && !has_transactions(history);
-        let own_spec = if is_of_single_steps { infer(history).ok() } else { Some(spec) };
+        // A header that names the type of transactions does not say what single steps work on.
+        let own_spec = match history.declared_spec() {
+            _ if !is_of_single_steps => Some(spec),
+            Some(name) if name == spec.name() => infer(&history.clone().without_spec()).ok(),
+            _ => infer(history).ok(),
+        };
         let Some(spec) = own_spec.filter(|&spec| agrees_with_type(history, spec)) else { return Vec::new() };
 
         let mut all = Vec::new();

@@ -22,6 +22,13 @@ pub(crate) struct Twin {
     pub(crate) read: OpId,
 }
 
+impl Twin {
+    /// Whether its write still has no version.
+    pub(crate) fn is_free_in(&self, supposed: &History) -> bool {
+        supposed.version(self.write).is_none()
+    }
+}
+
 /// The twins that some operations could have read, in a history whose slots have their writes. Those that began first come first.
 pub(crate) fn of(supposed: &History, model: Model, operations: &[OpId]) -> Vec<Twin> {
     let index = VersionIndex::new(supposed, model);
@@ -45,7 +52,7 @@ pub(crate) fn of(supposed: &History, model: Model, operations: &[OpId]) -> Vec<T
 
 /// The history in which these twins have their versions, except for those that a slot has taken.
 pub(crate) fn supposing(supposed: History, twins: &[Twin]) -> History {
-    let free = twins.iter().filter(|twin| supposed.version(twin.write).is_none());
+    let free = twins.iter().filter(|twin| twin.is_free_in(&supposed));
     let versions = Vec::from_iter(free.map(|twin| (twin.write, twin.version)));
     if versions.is_empty() { supposed } else { supposed.supposing_versions(versions, &[]) }
 }
