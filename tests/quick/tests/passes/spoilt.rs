@@ -87,7 +87,9 @@ fn faults_with(twins: &Twins, random: &mut Random) -> Option<String> {
         Vec::from_iter(twins.models.iter().copied().filter(|model| is_wanted(correct[&model.to_string()])))
     };
     let accepting = with_code(|code| code != ERROR);
-    assert!(!accepting.is_empty(), "no model takes\n{}", twins.correct);
+    if accepting.is_empty() {
+        return Some(format!("no model takes\n{}", twins.correct));
+    }
     let spoilt = job.check("spoilt", &accepting, twins.options);
     job.forbid(PASS, "the spoilt twin", &spoilt);
 

@@ -8,7 +8,6 @@ use tribunal::{Model, SpecKind};
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_checker::model::{Guarantees, implied};
 use tribunal_definitions::generate::{Random, Shape, simulate};
-
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
 
@@ -160,6 +159,10 @@ fn recordings(spec: SpecKind) -> Vec<fn(Lines) -> Lines> {
 
 /// Each call that a step of a transaction can stand for becomes one.
 fn in_transactions(mut lines: Lines) -> Lines {
+    // No data type has both transactions and puts of a whole list.
+    if lines.iter().any(|line| line["f"] == "put") {
+        return lines;
+    }
     for line in &mut lines[1..] {
         if line["f"] == "decrement" {
             line["f"] = json!("inc");
@@ -177,6 +180,10 @@ fn in_transactions(mut lines: Lines) -> Lines {
         line["f"] = json!("txn");
     }
     lines[0].as_object_mut().unwrap().remove("spec");
+    // The type of transactions beside plain increments must be named.
+    if lines.iter().any(|line| line["f"] == "inc") {
+        lines[0]["spec"] = json!(SpecKind::MultiRegister.name());
+    }
     lines
 }
 
