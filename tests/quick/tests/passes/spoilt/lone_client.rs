@@ -130,7 +130,7 @@ fn spoil_result(line: &mut Value, random: &mut Random) -> Option<()> {
     match result {
         Value::Bool(answer) => *answer = !*answer,
         Value::Array(elements) if !elements.is_empty() => {
-            _ = elements.remove(random.below(elements.len() as i64) as usize)
+            _ = elements.remove(random.below(elements.len() as i64) as usize);
         }
         Value::Array(elements) => elements.push(json!(STRANGER)),
         Value::Object(rows) => {
