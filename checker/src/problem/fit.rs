@@ -55,7 +55,7 @@ fn of_operations(history: &History, model: Model, named: Option<SpecKind>) -> Re
     }
 
     let spec = judged_as(named.map_or_else(|| infer(history), Ok)?, model == Model::Eventual);
-    if named.is_some() || history.declared_spec().is_some() && history.has(Function::Call) {
+    if named.is_some() || history.declared_spec().is_some() {
         has_functions(history, spec)?;
     }
     if spec == SpecKind::MultiRegister && (!model.is_one_view() || has_lists(history)) {
@@ -114,8 +114,8 @@ fn has_registers(history: &History, model: Model) -> Result<(), CheckError> {
     history.ops().find(lacks_replica).map_or(Ok(()), |op| Err(CheckError::NoReplica { op }))
 }
 
-/// Whether an explicitly named data type has the functions that the operations use. Procedures that look only at values would not
-/// notice a mismatch.
+/// Whether a data type that the caller or the header names has the functions that the operations use. Procedures that look only at
+/// values would not notice a mismatch.
 fn has_functions(history: &History, spec: SpecKind) -> Result<(), CheckError> {
     let is_strange =
         |function: &Function| concerns(spec, *function) == Concern::Unknown && history.has(*function);

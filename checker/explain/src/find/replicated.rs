@@ -61,13 +61,15 @@ pub(crate) fn find(events: &Events, refutation: &Refutation, smallest: &Smallest
     suspects.truncate(SHOWN);
 
     claims.show(suspects.iter().copied().map(At::first));
-    if claims.verifier().has_proof() {
-        blame::first_guilty(suspects, claims);
-    }
+    let has_proof = claims.verifier().has_proof();
 
     let shown = claims.shown();
     if matches!(refutation, Refutation::Cycle { .. }) && shown.len() <= ENUMERATED {
         claims.attempt(counterexample(shown));
+    }
+    // The counterexample comes first, because it rules out the suspects that no other result would repair.
+    if has_proof {
+        blame::first_guilty(suspects, claims);
     }
 
     let whole = closed(events, &tribunal_claims::cited(claims.kept()));

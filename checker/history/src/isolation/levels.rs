@@ -1,8 +1,9 @@
 //! Which isolation level a model means on a history.
 
 use super::bridge::has_looks;
-use crate::history::{Function, History, MicroOp};
+use crate::history::{Datum, Function, History, MicroOp, Value};
 use crate::model::Model;
+use bitvec::bitvec;
 use tribunal_transactions::level::{Isolation, Level, Strength};
 
 /// The level that a model means on a history, if any. If the history has transactions, the older names of the one-view and causal
@@ -41,5 +42,21 @@ pub fn has_transactions(history: &History) -> bool {
 pub fn has_lists(history: &History) -> bool {
     let transactions = history.ops().filter(|&op| history.function(op) == Function::Txn);
     let plain = |micro: MicroOp| matches!(micro.function, Function::Read | Function::Write);
-    transactions.flat_map(|op| history.micros(op)).any(|micro| !plain(micro)) || has_looks(history)
+    let beside = [Function::Append, Function::Inc].into_iter().any(|function| history.has(function));
+    transactions.flat_map(|op| history.micros(op)).any(|micro| !plain(micro))
+        || has_transactions(history) && (beside || has_idle_list(history))
+        || has_looks(history)
+}
+
+/// Whether a key that begins as `null` and is never written was read as `[]`. It is a list to which nothing was appended.
+fn has_idle_list(history: &History) -> bool {
+    let Some(empty) = history.values().find(&Datum::List(Vec::new())) else { return false };
+    let steps = || history.ops().flat_map(|op| history.micros(op));
+    let mut is_written = bitvec![0; history.key_count()];
+    for key in steps().filter(|step| step.function == Function::Write).filter_map(|step| step.key()) {
+        is_written.set(key.index(), true);
+    }
+
+    let mut keys = steps().filter(|step| step.value == empty).filter_map(|step| step.key());
+    keys.any(|key| !is_written[key.index()] && history.initial(key) == Value::NULL)
 }

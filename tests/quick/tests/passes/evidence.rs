@@ -251,3 +251,36 @@ fn vector_clocks_that_cannot_count_put_a_pass_in_doubt() {
     assert_exits(&history(json!({ "a": 1, "b": 1 })), "causal", 0);
     assert_exits(&history(json!({ "a": 1 })), "causal", 4);
 }
+
+#[test]
+fn equated_models_agree_on_idle_lists_and_on_increments_beside_transactions() {
+    let models = "linearizable strict-serializable sequential strong-session-serializable";
+    let read = |key: &str, value: Value| json!({ "f": "txn", "value": [["r", key, value]] });
+    let plain = r#"{"tribunal":1}"#;
+    assert_exits(&in_turn(plain, &[read("k", json!([]))]), models, 0);
+    assert_exits(&in_turn(plain, &[read("k", json!([])), read("k", json!([1]))]), models, 1);
+
+    let named = r#"{"tribunal":1,"spec":"multi-register"}"#;
+    let increment = json!({ "f": "inc", "value": 5 });
+    for (sum, code) in [(5, 0), (6, 1)] {
+        let operations = [increment.clone(), read("idle", json!(0)), read("k", json!(sum))];
+        assert_exits(&in_turn(named, &operations), models, code);
+    }
+}
+
+#[test]
+fn a_function_that_the_type_of_the_header_lacks_is_an_error() {
+    let operations = [json!({ "f": "inc", "value": 5 }), json!({ "f": "read", "value": 5 })];
+    let files = folder(&[("h.jsonl", &*in_turn(r#"{"tribunal":1,"spec":"register"}"#, &operations))]);
+    for model in ["linearizable", "sequential", "causal"] {
+        let ran = run_in(files.path(), &["check", "h.jsonl", "-m", model]);
+        assert!(ran.code == 2 && said(&ran).contains("`inc`"), "{model}: {}", said(&ran));
+    }
+}
+
+#[test]
+fn a_removal_of_an_element_that_was_added_later_is_blamed() {
+    let operations =
+        [json!({ "f": "remove", "value": 1, "ok": true }), json!({ "f": "add", "value": 1, "ok": true })];
+    assert_exits(&in_turn(r#"{"tribunal":1,"spec":"set"}"#, &operations), "client-centric fifo causal", 1);
+}

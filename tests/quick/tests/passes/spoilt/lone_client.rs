@@ -159,8 +159,9 @@ fn recordings(spec: SpecKind) -> Vec<fn(Lines) -> Lines> {
 
 /// Each call that a step of a transaction can stand for becomes one.
 fn in_transactions(mut lines: Lines) -> Lines {
-    // No data type has both transactions and puts of a whole list.
-    if lines.iter().any(|line| line["f"] == "put") {
+    // No data type has both transactions and puts of a whole list. Without an increment, nothing says that a key is a counter.
+    let is_idle_counter = lines[0]["spec"] == "counter" && lines[1..].iter().all(|line| line["f"] == "read");
+    if is_idle_counter || lines.iter().any(|line| line["f"] == "put") {
         return lines;
     }
     for line in &mut lines[1..] {
