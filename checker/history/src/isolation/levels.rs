@@ -22,9 +22,10 @@ pub fn meant_by(history: &History, model: Model) -> Option<Level> {
 /// Like `meant_by`, but only if the model is checked as a level. Transactions that use only registers can also be checked by one
 /// view of everything. They keep that evidence, unless the store reported the order in which it installed their values.
 pub fn level_of(history: &History, model: Model) -> Option<Level> {
-    // The search for one view uses the versions of transactions only in real time, but only that search can refute a failed cas.
+    // The search for one view uses the versions of transactions only in real time, but only it can check a failed cas or a listing.
+    let needs_one_view = history.has(Function::Cas) || history.has(Function::Keys);
     let needs_order_of_versions =
-        || model == Model::Sequential && history.has_any_version() && !history.has(Function::Cas);
+        || model == Model::Sequential && history.has_any_version() && !needs_one_view;
     meant_by(history, model).filter(|_| {
         !model.is_one_view()
             || has_lists(history)
@@ -53,10 +54,10 @@ fn has_idle_list(history: &History) -> bool {
     let Some(empty) = history.values().find(&Datum::List(Vec::new())) else { return false };
     let steps = || history.ops().flat_map(|op| history.micros(op));
     let mut is_written = bitvec![0; history.key_count()];
-    for key in steps().filter(|step| step.function == Function::Write).filter_map(|step| step.key()) {
+    for key in steps().filter(|step| step.function == Function::Write).filter_map(MicroOp::key) {
         is_written.set(key.index(), true);
     }
 
-    let mut keys = steps().filter(|step| step.value == empty).filter_map(|step| step.key());
+    let mut keys = steps().filter(|step| step.value == empty).filter_map(MicroOp::key);
     keys.any(|key| !is_written[key.index()] && history.initial(key) == Value::NULL)
 }
