@@ -123,10 +123,12 @@ fn versions(history: &History, model: Model, spec: SpecKind, lattice: &Lattice) 
         .then(|| format!("{model} ignores the versions of this history, which linearizable would check"))
 }
 
-/// Sequential consistency has rules for the versions of registers, which leases or a cas beside transactions keep it from using.
+/// Sequential consistency has rules for the versions of registers and transactions. Leases keep it from using them, and so does a
+/// cas or a listing beside transactions.
 fn speaks_of_versions(history: &History, model: Model, spec: SpecKind) -> bool {
     let are_registers = matches!(spec, SpecKind::Register | SpecKind::MultiRegister);
-    model == Model::Sequential && are_registers && history.has_any_version() && !history.has(Function::Keys)
+    let has_rules = !history.has(Function::Keys) || history.has(Function::Txn);
+    model == Model::Sequential && are_registers && history.has_any_version() && has_rules
 }
 
 fn uses_versions(history: &History, model: Model, lattice: &Lattice) -> bool {

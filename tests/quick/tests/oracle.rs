@@ -39,10 +39,16 @@ fn assert_agrees(name: &str) {
         let report = check.bytes(&text);
         let result = report.results().next().expect("a result");
 
+        // Sequential consistency cannot check versions beside leases, and must say so.
+        let has_unchecked_versions = name == "sequential"
+            && text.contains("\"until\"")
+            && result.notes().iter().any(|note| note.warning_kind() == Some(WarningKind::UnusedInput));
+
         match (holds, result.verdict(), report.exit_code()) {
             (true, Verdict::Consistent, 0) => passes += 1,
             (true, Verdict::Vacuous, 4) => {}
             (true, Verdict::Consistent, 4) if result.notes().iter().any(is_about_the_test) => {}
+            (true, Verdict::Consistent, 4) if has_unchecked_versions => {}
             (false, Verdict::Violated, 1) => violations += 1,
             (_, _, code) => {
                 panic!("by the definition, {name} is {holds}; the exit code is {code}\n{text}\n{report}")

@@ -257,8 +257,11 @@ fn equated_models_agree_on_idle_lists_and_on_increments_beside_transactions() {
     let models = "linearizable strict-serializable sequential strong-session-serializable";
     let read = |key: &str, value: Value| json!({ "f": "txn", "value": [["r", key, value]] });
     let plain = r#"{"tribunal":1}"#;
-    assert_exits(&in_turn(plain, &[read("k", json!([]))]), models, 0);
-    assert_exits(&in_turn(plain, &[read("k", json!([])), read("k", json!([1]))]), models, 1);
+    let write = json!({ "f": "txn", "value": [["w", "other", 1]] });
+    for (list, code) in [(json!([]), 0), (json!([1]), 1)] {
+        let operations = [write.clone(), read("other", json!(1)), read("k", json!([])), read("k", list)];
+        assert_exits(&in_turn(plain, &operations), models, code);
+    }
 
     let named = r#"{"tribunal":1,"spec":"multi-register"}"#;
     let increment = json!({ "f": "inc", "value": 5 });
