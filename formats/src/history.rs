@@ -15,5 +15,6 @@ pub(crate) mod research;
 pub(crate) mod schedule;
 pub(crate) mod sections;
 pub(crate) mod sheet;
+pub(crate) mod support;
 pub(crate) mod table;
 pub(crate) mod unused;

@@ -2,20 +2,10 @@
 
 use crate::error::WriteError;
 use crate::format::Format;
+use crate::history::support::Support;
 use crate::{jepsen, native, notation};
 use std::io::Write;
 use tribunal_history::history::{Function, History, HistoryField};
-
-/// What a writer does with a field of a history.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Support {
-    /// Reading the output gives it back, or all that follows from it.
-    Holds,
-    /// It is left out. A caller that needs the same verdicts asks [`dropped_fields`].
-    Drops,
-    /// The operations would mean something else without it.
-    Refuses,
-}
 
 /// Writes one history.
 ///

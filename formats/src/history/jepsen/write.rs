@@ -8,7 +8,7 @@ mod order;
 use crate::edn::{self, Lexer};
 use crate::error::WriteError;
 use crate::format::Format;
-use crate::write::Support;
+use crate::history::support::Support;
 use order::{Mark, marks};
 use std::io::{self, Write};
 use tribunal_history::history::units::SECOND;

@@ -2,7 +2,7 @@
 
 use crate::error::WriteError;
 use crate::header::{OVERLAP, TICKS_PER_SECOND};
-use crate::write::Support;
+use crate::history::support::Support;
 use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_base::sort::Sort;

@@ -8,7 +8,7 @@ use super::names::{NAMES, takes_answer, takes_result};
 use super::values::spells_nil;
 use super::{name, tokens};
 use crate::error::WriteError;
-use crate::write::Support;
+use crate::history::support::Support;
 use rustc_hash::FxHashSet;
 use std::fmt::Write as _;
 use std::io::Write;
