@@ -6,7 +6,7 @@ use serde::{Serialize, Serializer};
 use std::fmt;
 use tribunal_base::limits::Stop;
 use tribunal_history::advice::{Audience, Message, Notice, Setting, say};
-use tribunal_history::history::Files;
+use tribunal_history::history::{Datum, Files};
 use tribunal_history::remark::Remark;
 
 /// The marks by which stored results say how a note is shown.
@@ -251,8 +251,9 @@ impl Note {
             )),
             Self::Unguarded(held) if held.is_empty() => Message::new("no lock guards a key")
                 .help(say("name the guards with ") + Setting::GUARDS.with_placeholder("KEY=LOCK")),
-            Self::Unguarded(held) => Message::new("no lock guards a key")
-                .help(say("judging by the locks that were held, try ") + Setting::guards(held)),
+            Self::Unguarded(held) => Message::new("no lock guards a key").help(
+                say("judging by the locks that were held, try ") + Setting::guards(&guards_word(held), held),
+            ),
             Self::OnlyInitialBalances => {
                 Message::new("the only read defines the balances, so no total could be wrong")
                     .help(say("give them with ") + Setting::INITIAL + ", or read again")
@@ -311,4 +312,18 @@ pub enum Mistake {
     Retry,
     /// An operation that timed out is not recorded.
     LeftOut,
+}
+
+/// The value of `--guards`: plain pairs, or a JSON object if a name would be misread in them.
+fn guards_word(held: &[(String, String)]) -> String {
+    let is_plain = |name: &str| {
+        let has_plain_ends = !name.is_empty() && name.trim() == name && !name.starts_with(['-', '{']);
+        has_plain_ends && !name.contains(|c: char| c == ',' || c == '=' || c.is_control())
+    };
+    if held.iter().all(|(key, lock)| is_plain(key) && is_plain(lock)) {
+        Vec::from_iter(held.iter().map(|(key, lock)| format!("{key}={lock}"))).join(",")
+    } else {
+        Datum::map(held.iter().map(|(key, lock)| (key.as_str().into(), Datum::text(lock))).collect())
+            .to_string()
+    }
 }

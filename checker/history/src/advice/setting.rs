@@ -1,7 +1,6 @@
 //! The options that messages name, and how each audience spells them.
 
 use super::Audience;
-use crate::history::Datum;
 use Spelling::{Missing, Name, OfBatches, Words};
 use tribunal_base::shell::shell_word;
 
@@ -81,18 +80,9 @@ impl Setting {
         Self::AT_MOST.with(bound.into(), Some(format!("{bound:?}")), Some(format!("{bound:?}")))
     }
 
-    pub fn guards(held: &[(String, String)]) -> Self {
-        let is_plain = |name: &str| {
-            let has_plain_ends = !name.is_empty() && name.trim() == name && !name.starts_with(['-', '{']);
-            has_plain_ends && !name.contains(|c: char| c == ',' || c == '=' || c.is_control())
-        };
-        let word = if held.iter().all(|(key, lock)| is_plain(key) && is_plain(lock)) {
-            Vec::from_iter(held.iter().map(|(key, lock)| format!("{key}={lock}"))).join(",")
-        } else {
-            Datum::map(held.iter().map(|(key, lock)| (key.as_str().into(), Datum::text(lock))).collect())
-                .to_string()
-        };
-        Self::GUARDS.with_word(&word, format!("{held:?}"))
+    /// `word` is how the command line spells these pairs of keys and locks.
+    pub fn guards(word: &str, held: &[(String, String)]) -> Self {
+        Self::GUARDS.with_word(word, format!("{held:?}"))
     }
 
     pub fn keyed(is_keyed: bool) -> Self {
