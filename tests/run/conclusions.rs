@@ -198,7 +198,7 @@ fn an_impossible_response_stays_a_violation_of_every_model() {
     for file in ["converted.jsonl", "shrunk.jsonl"] {
         lab.tribunal(&format!("check {file}")).assert(1, "timeout in page 7");
     }
-    lab.tribunal("convert history.jsonl --format hist").assert(2, "only jsonl");
+    lab.tribunal("convert history.jsonl --format hist").assert(2, "`impossible`; write jsonl instead");
 
     lab.check("--format jsonl -o result.jsonl").assert(1, "");
     lab.tribunal("certify history.jsonl result.jsonl").assert(0, "verified");
