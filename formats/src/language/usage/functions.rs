@@ -117,7 +117,7 @@ pub(super) fn infer(rows: &[Record], ops: &[Op], spec: Option<&str>, in_company:
     let answered =
         || ops.iter().any(|op| op.answer.is_some_and(|answer| says_yes_or_no(&rows[op.call], &rows[answer])));
     let mut meant = BTreeMap::new();
-    if in_company {
+    if in_company && !(spec.is_none() && is_of_idle_set(rows, ops)) {
         meant = meanings(&all.iter().map(|name| plain(name)).collect(), spec, &answered);
     }
 
@@ -149,7 +149,15 @@ pub(super) fn infer(rows: &[Record], ops: &[Op], spec: Option<&str>, in_company:
 pub(super) fn removes_keys(rows: &[Record], ops: &[Op]) -> bool {
     let all: BTreeSet<&str> = ops.iter().filter_map(|op| rows[op.call].function()).collect();
     let meant = meanings(&all.into_iter().map(plain).collect(), None, &|| false);
-    meant.get("remove") == Some(&Verb::Delete.name())
+    meant.get("remove") == Some(&Verb::Delete.name()) && !is_of_idle_set(rows, ops)
+}
+
+/// Whether there are only reads, and removals that name an element. Standard lines read these as a set, so they must be one here too.
+fn is_of_idle_set(rows: &[Record], ops: &[Op]) -> bool {
+    ops.iter().map(|op| &rows[op.call]).all(|call| match call.function() {
+        Some("remove") => call.some(Member::Value).is_some(),
+        name => name == Some("read"),
+    })
 }
 
 /// The doubts about the results of `replace` and `remove`, which mean more to a map than to a register.

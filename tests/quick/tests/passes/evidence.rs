@@ -287,3 +287,15 @@ fn a_removal_of_an_element_that_was_added_later_is_blamed() {
         [json!({ "f": "remove", "value": 1, "ok": true }), json!({ "f": "add", "value": 1, "ok": true })];
     assert_exits(&in_turn(r#"{"tribunal":1,"spec":"set"}"#, &operations), "client-centric fifo causal", 1);
 }
+
+#[test]
+fn a_set_without_additions_stays_a_set_beside_a_history_that_needs_inference() {
+    let map = [json!({ "f": "put", "value": 8 }), json!({ "f": "remove" })];
+    let set = [json!({ "f": "remove", "value": 8 }), json!({ "f": "read", "value": [] })];
+    let text = in_turn(r#"{"history":"map"}"#, &map) + &in_turn(r#"{"history":"set"}"#, &set);
+    let files = folder(&[("h.jsonl", &*text)]);
+
+    let results = objects(&run_in(files.path(), &["check", "h.jsonl", "--format", "jsonl"]).out);
+    assert_eq!([&results[0]["spec"], &results[1]["spec"]], ["register", "set"]);
+    assert_eq!(results[1]["verdict"], "consistent");
+}
