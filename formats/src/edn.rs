@@ -5,10 +5,12 @@
 //! texts, with their namespaces. A tag is ignored (`#inst "1985"` is `"1985"`). The reader is recursive and
 //! builds a tree, so the scanners of histories use it only for rare values.
 
+mod cells;
 mod flat;
 mod lex;
 mod map;
 
+pub(crate) use cells::Members;
 pub(crate) use lex::{Atom, Lexer, closing, decimal, ends_atom, run};
 
 use crate::json::is_unusual_float;

@@ -4,6 +4,7 @@
 //! caller can scan again. Nesting is limited to [`DEPTH`], and a scanner never recurses deeper.
 
 mod cell;
+mod glance;
 pub(crate) mod object;
 pub(crate) mod python;
 mod scanner;
@@ -18,7 +19,7 @@ use tribunal_history::history::{Datum, HistoryBuilder, Value};
 pub(crate) const DEPTH: u32 = 128;
 
 /// A JSON value, as far as one scan understands it.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) enum Token<'a> {
     /// There is none.
     #[default]
@@ -47,6 +48,24 @@ impl<'a> Token<'a> {
             Ok(token) if scanner.finish().is_ok() => token,
             _ => Self::Text(text),
         }
+    }
+
+    /// The token of a value, unless it needs JSON.
+    #[inline]
+    pub(crate) fn of_scalar(value: &'a Datum) -> Option<Self> {
+        match value {
+            Datum::Null => Some(Self::Null),
+            Datum::Bool(bool) => Some(Self::Bool(*bool)),
+            Datum::Int(int) => Some(Self::Int(*int)),
+            Datum::Text(text) => Some(Self::Text(text)),
+            _ => None,
+        }
+    }
+
+    /// Whether it is a list or an object.
+    #[inline]
+    pub(crate) fn is_collection(self) -> bool {
+        matches!(self, Self::Raw(raw) if raw.starts_with(['[', '{']))
     }
 
     /// The integer that these digits spell, if they are few enough to fit for certain.

@@ -356,23 +356,22 @@ impl Mapping {
 
     /// Whether it joins or splits records, or needs all of them for another reason.
     pub(crate) fn needs_all_records(&self) -> bool {
-        let is_marker = |name: &str| MARKERS.contains(&name);
-        let splits = |Rule { then, .. }: &Rule| {
-            then.each.is_some() || then.spec.is_some() || then.f.as_deref().is_some_and(is_marker)
-        };
-        self.each.is_some()
+        self.splits_records()
+            || self.has_statements()
+            || self.has_parts()
             || self.zeros == Some(true)
-            || self.has_role(TXN)
             || self.has_role(REQUEST)
-            || self.functions.values().any(|name| is_marker(name))
-            || self.rules.iter().any(splits)
     }
 
-    /// Whether it drops records, or a field's meaning depends on the rest of its record.
-    pub(crate) fn moves_fields(&self) -> bool {
-        self.rules
-            .iter()
-            .any(|Rule { then, .. }| then.drop || !then.fields.is_empty() || then.columns.is_some())
+    /// Whether it makes several operations of one record.
+    pub(crate) fn splits_records(&self) -> bool {
+        self.each.is_some() || self.rules.iter().any(|rule| rule.then.each.is_some())
+    }
+
+    /// Whether it says that records are the statements of transactions.
+    pub(crate) fn has_statements(&self) -> bool {
+        let of_rules = self.rules.iter().filter_map(|rule| rule.then.f.as_ref());
+        self.has_role(TXN) || self.functions.values().chain(of_rules).any(|name| MARKERS.contains(&&**name))
     }
 
     /// The data types that its rules give to some records.

@@ -12,6 +12,7 @@ mod title;
 pub use entry_points::{RecordingSink, read_bytes, read_file, read_path, read_slice, read_stream};
 pub use inspect::{inspect, inspect_file, inspect_unknown};
 pub use join::Join;
+pub(crate) use mapped::needs_records;
 pub use reread::Reread;
 
 use crate::error::{ErrorKind, FormatError};

@@ -8,15 +8,14 @@ pub mod columns;
 mod custom;
 mod follow;
 mod ids;
-mod layouts;
 mod line;
-mod mapped;
 mod operation;
 mod parts;
 mod pieces;
 mod plain;
 mod row;
 mod rows;
+mod template;
 mod turns;
 mod writer;
 
@@ -64,9 +63,9 @@ impl<'s, 'k> Reader<'s, 'k> {
     /// Processes all remaining lines of an input.
     fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
         loop {
-            let (length, lines) =
-                self.draft.plain(input.bytes(), (input.place().line, input.offset()), &mut self.scratch);
-            input.pass_lines(length, lines);
+            let taken =
+                self.draft.take_known_lines(input.bytes(), input.place().line, input.offset(), &mut self.scratch);
+            input.pass_lines(taken.bytes, taken.lines);
             let Some(line) = input.next_line()? else { return Ok(ControlFlow::Continue(())) };
             if self.line(&line).is_break() {
                 return Ok(ControlFlow::Break(()));
@@ -83,7 +82,7 @@ impl<'s, 'k> Reader<'s, 'k> {
         }
         match scan(line, self.source, &mut self.scratch) {
             Ok(Some(row)) if begins_history(&row) => return self.begin(&row),
-            Ok(Some(row)) => self.draft.take(&row, &mut self.scratch),
+            Ok(Some(row)) => self.draft.take_line(&row, &mut self.scratch),
             Ok(None) => {}
             Err(Fault { several: true, .. }) => return self.several(line),
             // The history before it is complete.

@@ -12,6 +12,7 @@ use crate::json::Fault;
 use crate::json::object::{extent, members};
 use crate::native::Rows;
 use crate::porcupine;
+use crate::record::RawRecord;
 use crate::recording::{Sink, Source};
 use memchr::{memchr, memchr_iter, memrchr};
 
@@ -50,7 +51,9 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         };
         let taken = match source.format {
             Format::Porcupine => operations.take(object.line, object.offset, object.text, &mut rows),
-            _ => members(object.text).map(|cells| rows.take(object.line, object.offset, object.text, &cells)),
+            _ => members(object.text).map(|cells| {
+                rows.take(&RawRecord { line: object.line, offset: object.offset, text: object.text, cells: &cells });
+            }),
         };
         if let Err(fault) = taken {
             rows.reject(fault.error(source.name, object.line, 0, object.text));

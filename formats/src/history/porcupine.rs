@@ -16,6 +16,7 @@ use crate::json::object::members;
 use crate::json::{Fault, Token};
 use crate::names::{self, Member, Verb};
 use crate::native::{Cell, Rows};
+use crate::record::RawRecord;
 use crate::recording::Parsed;
 use rustc_hash::FxHashMap;
 use tribunal_history::advice::{Setting, say};
@@ -89,7 +90,7 @@ impl Operations {
         rows: &mut Rows<'_>,
     ) -> Result<(), Fault> {
         let cells = self.cells(text)?;
-        rows.take(line, offset, text, &cells);
+        rows.take(&RawRecord { line, offset, text, cells: &cells });
         Ok(())
     }
 

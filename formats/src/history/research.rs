@@ -12,6 +12,7 @@ use crate::format::ReadOptions;
 use crate::json::Token;
 use crate::mapping::Mapping;
 use crate::native::{Cell, Rows};
+use crate::record::RawRecord;
 use crate::recording::{Sink, Source};
 
 /// The fields of a row. Absent ones are left out.
@@ -20,7 +21,7 @@ type Fields<'a> = &'a [(&'static str, Token<'a>)];
 fn add(rows: &mut Rows<'_>, line: u64, fields: Fields<'_>) {
     let present = fields.iter().filter(|field| field.1 != Token::Absent);
     let cells: Vec<Cell<'_>> = present.map(|&(name, value)| Cell { name, value, at: 0 }).collect();
-    rows.take(line, 0, "", &cells);
+    rows.take(&RawRecord { line, offset: 0, text: "", cells: &cells });
 }
 
 /// Delivers the history whose rows `fill` adds, or its error.

@@ -12,20 +12,22 @@
 //! ```
 
 mod skipped;
+mod split;
 mod text;
 
-use crate::error::{Cause, ErrorKind, FormatError, found};
-use crate::input::{Input, LIMIT, Position, not_utf8};
-use crate::json::{Token, typed};
+use crate::error::{ErrorKind, FormatError, found};
+use crate::input::{Input, Position};
+use crate::json::{Cell, Token, typed};
+use crate::language::count;
 use crate::mapping::{Mapping, TXN, Test};
 use crate::names::{Member, Verb, nearly};
-use crate::native::{Cell, Rows};
+use crate::native::Rows;
+use crate::record::{RawRecord, recycle};
 use crate::recording::{Mode, Sink, Source};
 use crate::usage;
-use csv::{ByteRecord, ReaderBuilder};
-use memchr::{memchr, memchr_iter};
-use std::io::{self, Read};
-use std::ops::Range;
+use csv::ReaderBuilder;
+use memchr::memchr;
+use split::{Splitter, Text};
 use tribunal_history::advice::{Notice, Setting, say};
 
 /// The possible separators, the most likely first.
@@ -34,8 +36,8 @@ pub(crate) const SEPARATORS: &[u8] = b",;\t|";
 /// At most this many lines may come before the header.
 const ABOVE: usize = 30;
 
-/// Raw text that was looked at is thrown away in pieces of this size.
-const CHUNK: usize = 64 << 10;
+/// The header is looked for in so many bytes.
+const HEAD: usize = 64 << 10;
 
 /// What a table without a header needs.
 pub(crate) const HELP: &str = "name the columns in the first row, such as process,f,key,value,start,end, or with `columns` in a mapping";
@@ -227,7 +229,7 @@ fn shows_function(line: &[u8], below: &[u8], separator: u8, mapping: &Mapping) -
 /// What takes the rows of a table.
 pub(crate) trait Body {
     /// Takes a row. Returns false if no more are wanted.
-    fn row(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) -> bool;
+    fn row(&mut self, record: &RawRecord<'_>) -> bool;
 
     /// Takes a remark about lines that are no rows.
     fn remark(&mut self, note: String);
@@ -238,8 +240,8 @@ pub(crate) trait Body {
 
 impl Body for Rows<'_> {
     #[inline]
-    fn row(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) -> bool {
-        self.take(line, offset, text, cells);
+    fn row(&mut self, record: &RawRecord<'_>) -> bool {
+        self.take(record);
         !self.is_wrong()
     }
 
@@ -281,7 +283,7 @@ pub(crate) fn scan(
         return text::scan(input, source, rows);
     }
 
-    let head = input.peek(CHUNK)?;
+    let head = input.peek(HEAD)?;
     let Some(Header { separator, offset, above }) = header_by(head, &source.options.mapping) else {
         return Err(
             FormatError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP)
@@ -293,102 +295,112 @@ pub(crate) fn scan(
         rows.remark(format!("{above} {plural} above the header of the table ignored"));
     }
 
-    let (file, mapping) = (source.name, &source.options.mapping);
-    let (first_line, first_offset) = (input.place().line, input.offset());
-    let raw = Raw { input, kept: Vec::new(), from: 0, error: None };
-    let mut reader =
-        ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).from_reader(raw);
-    let mut names = Vec::from_iter(mapping.columns.iter().map(ToString::to_string));
-    let (mut record, mut bytes) = (ByteRecord::new(), Vec::new());
-    let (mut others, mut kinds, mut numbers) = (0_u64, telling_columns(&names, mapping), Numbers::default());
-    loop {
-        let begin = reader.position().clone();
-        let there = reader.read_byte_record(&mut record);
-        let end = reader.position().byte();
-        let raw = reader.get_mut();
-        match there {
-            Ok(true) => {}
-            Ok(false) => {
-                if others > 0 {
-                    let plural = if others == 1 { "row" } else { "rows" };
-                    rows.remark(format!("{others} {plural} without a function ignored"));
-                }
-                return Ok(());
-            }
-            Err(error) => {
-                return Err(raw.error.take().unwrap_or_else(|| FormatError::io(file, 0, &error.into())));
-            }
-        }
-        raw.copy(begin.byte()..end, &mut bytes);
-        // Blank lines in front were ignored.
-        let blank = bytes.iter().take_while(|byte| matches!(byte, b'\r' | b'\n')).count();
-        let line = first_line + begin.line() - 1
-            + bytes[..blank].iter().filter(|&&byte| byte == b'\n').count() as u64;
-        let text = std::str::from_utf8(&bytes[blank..]).map_err(|error| {
-            let at = blank + error.valid_up_to();
-            not_utf8(file, Position { line, column: (at - blank) as u64 + 1 }, &bytes[at..])
-        })?;
-        let text = text.trim_end_matches(['\r', '\n']);
-        let has_quotes = memchr(b'"', text.as_bytes()).is_some();
-        if has_quotes
-            && memchr_iter(b'"', text.as_bytes()).count() % 2 == 1
-            && text.contains('\n')
-            && raw.is_over(end)?
-        {
-            let found = "the end of the input in a quoted cell";
-            return Err(FormatError::new(file, line, 0, found, "a closing `\"`")
-                .cause(Cause::Unfinished)
-                .help("a quote inside a quoted cell is written twice"));
-        }
-        let is_first = names.is_empty();
-        // Without quotes, the cells stand in the text as they are.
-        let fields = record.iter().scan(0, |at, field| {
-            let start = std::mem::replace(at, *at + field.len() + 1);
-            let cell = text.get(start..start + field.len()).filter(|_| !has_quotes && !is_first);
-            Some(cell.unwrap_or_else(|| std::str::from_utf8(field).unwrap_or_default()))
-        });
-        if is_first {
-            names.extend(fields.map(|name| name.trim().to_owned()));
-            kinds = telling_columns(&names, mapping);
-            // Records may show their clients in other ways.
-            if !matches!(source.mode, Mode::Together)
-                && !names.iter().any(|name| mapping.member_of(name) == Some(Member::Process))
-            {
-                let near = nearly(Member::Process, names.iter().map(String::as_str));
-                let found = "no column for the process";
-                let error = FormatError::new(file, line, 0, found, "such a column: process, client, worker");
-                let error = error.kind(ErrorKind::Content);
-                return Err(match near {
-                    Some(near) => error.help(near),
-                    None => {
-                        error
-                            .help("name the column that identifies the client in a mapping")
-                            .or(say("pass ") + Setting::JOIN + " if each file is one client")
-                    }
-                });
-            }
-        } else if !(fields.clone().eq(names.iter().map(String::as_str))
-            || separator == b'|' && is_drawn(text.as_bytes()))
-        {
-            let cells = cells(&names, fields, text, separator).map_err(|at| {
-                surplus(file, Position { line, column: at as u64 + 1 }, &text[at..], names.len())
+    let mut splitter = Splitter::new(source.name, separator);
+    let mut columns = Columns::new(source.options.mapping.columns.iter().map(|name| &**name), source);
+    let mut numbers = Numbers::default();
+    let mut others = 0;
+    let mut spare_texts: Vec<Text<'static>> = Vec::new();
+    let mut spare_cells: Vec<Cell<'static>> = Vec::new();
+
+    while let Some(extent) = splitter.next(input)? {
+        let line = input.place().line;
+        let mut texts = recycle(spare_texts);
+        let text = splitter.split(input, extent, &mut texts)?;
+
+        if columns.all.is_empty() {
+            columns = Columns::new(texts.iter().map(|cell| cell.text.trim()), source);
+            columns.confirm_process(line, source)?;
+        } else if !(columns.is_header(&texts) || (separator == b'|' && is_drawn(text.as_bytes()))) {
+            let mut cells = recycle(spare_cells);
+            let is_row = columns.cells(&texts, &mut cells).map_err(|at| {
+                surplus(source.name, Position { line, column: at as u64 + 1 }, &text[at..], columns.all.len())
             })?;
-            refuse_rounded(&cells, file, line, text)?;
-            // Units below the header, and sums below the last row.
-            let is_row = cells.iter().any(|cell| kinds.iter().any(|kind| kind == cell.name));
-            numbers.add(&cells, source);
-            if !is_row && !cells.is_empty() {
-                others += 1;
-            } else if !cells.is_empty()
-                && !rows.row(line, first_offset + begin.byte() + blank as u64, text, &cells)
-            {
+            let record = RawRecord { line, offset: input.offset(), text, cells: &cells };
+            numbers.add(&record, source)?;
+
+            // The others are units below the header, and sums below the last row.
+            others += u64::from(!is_row && !cells.is_empty());
+            if is_row && !rows.row(&record) {
                 return Ok(());
             }
+            spare_cells = recycle(cells);
         }
+        spare_texts = recycle(texts);
+        input.consume(extent.length);
+    }
+
+    if others > 0 {
+        rows.remark(format!("{} without a function ignored", count(others, "row")));
+    }
+    Ok(())
+}
+
+/// The columns of a table. There are none until its header is read.
+struct Columns {
+    all: Vec<Column>,
+}
+
+struct Column {
+    name: String,
+    /// It is one of the [`telling_columns`].
+    is_telling: bool,
+}
+
+impl Columns {
+    fn new<'n>(names: impl Iterator<Item = &'n str>, source: &Source<'_>) -> Self {
+        let names = Vec::from_iter(names.map(str::to_owned));
+        let telling = telling_columns(&names, &source.options.mapping);
+        Self { all: names.into_iter().map(|name| Column { is_telling: telling.contains(&name), name }).collect() }
+    }
+
+    /// Makes sure that a column names the client, unless the records may show their clients in other ways.
+    fn confirm_process(&self, line: u64, source: &Source<'_>) -> Result<(), FormatError> {
+        let names = self.all.iter().map(|column| &*column.name);
+        let is_process = |name| source.options.mapping.member_of(name) == Some(Member::Process);
+        if matches!(source.mode, Mode::Together) || names.clone().any(is_process) {
+            return Ok(());
+        }
+
+        let expected = "such a column: process, client, worker";
+        let error = FormatError::new(source.name, line, 0, "no column for the process", expected);
+        let error = error.kind(ErrorKind::Content);
+        Err(match nearly(Member::Process, names) {
+            Some(near) => error.help(near),
+            None => error
+                .help("name the column that identifies the client in a mapping")
+                .or(say("pass ") + Setting::JOIN + " if each file is one client"),
+        })
+    }
+
+    /// Whether a row repeats the header, as it does where files were concatenated.
+    #[inline]
+    fn is_header(&self, texts: &[Text<'_>]) -> bool {
+        texts.iter().map(|cell| cell.text).eq(self.all.iter().map(|column| &*column.name))
+    }
+
+    /// Adds the cells of a row that are not empty, and returns whether one of them is telling. The error is the position of a cell
+    /// that has no column.
+    #[inline]
+    fn cells<'a>(&'a self, texts: &[Text<'a>], cells: &mut Vec<Cell<'a>>) -> Result<bool, usize> {
+        let mut is_telling = false;
+        for (place, &Text { text, at }) in texts.iter().enumerate() {
+            let value = typed(text);
+            match self.all.get(place) {
+                _ if matches!(value, Token::Absent) => {}
+                Some(column) if column.name.is_empty() => {}
+                Some(column) => {
+                    is_telling |= column.is_telling;
+                    cells.push(Cell { name: &column.name, value, at });
+                }
+                None => return Err(at),
+            }
+        }
+        Ok(is_telling)
     }
 }
 
-/// Finds integers that are written both as `7` and as `7.0`, as pandas does in a column with gaps.
+/// Finds the numbers that a spreadsheet has rounded, and integers that are written both as `7` and as `7.0`, as pandas does in a column
+/// with gaps.
 #[derive(Default)]
 struct Numbers {
     /// The columns that were seen with such a float.
@@ -396,83 +408,52 @@ struct Numbers {
 }
 
 impl Numbers {
-    fn add(&mut self, cells: &[Cell<'_>], source: &Source<'_>) {
-        for cell in
-            cells.iter().filter(|cell| matches!(cell.value, Token::Raw(number) if number.ends_with(".0")))
-        {
-            if self.floats.iter().all(|name| name != cell.name) {
-                self.floats.push(cell.name.into());
-                let is_exact = |member| {
-                    matches!(
-                        member,
-                        Member::Start | Member::End | Member::Time | Member::Key | Member::Process
-                    )
-                };
-                if source.options.mapping.member_of(cell.name).is_some_and(|member| !is_exact(member)) {
-                    source.ask_for_all_records();
-                }
+    #[inline]
+    fn add(&mut self, record: &RawRecord<'_>, source: &Source<'_>) -> Result<(), FormatError> {
+        for cell in record.cells {
+            let (Token::Raw(number) | Token::Text(number)) = cell.value else { continue };
+            if !matches!(number.as_bytes(), [b'0'..=b'9' | b'-' | b'+' | b'.', .., b'0'..=b'9']) {
+                continue;
+            }
+            if is_rounded(cell.name, number) {
+                return Err(rounded(source.name, record, cell));
+            }
+            if matches!(cell.value, Token::Raw(_)) && number.ends_with(".0") {
+                self.add_float(cell.name, source);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_float(&mut self, column: &str, source: &Source<'_>) {
+        use Member::{End, Key, Process, Start, Time};
+
+        if self.floats.iter().all(|name| name != column) {
+            self.floats.push(column.into());
+            let member = source.options.mapping.member_of(column);
+            if member.is_some_and(|member| !matches!(member, Start | End | Time | Key | Process)) {
+                source.ask_for_all_records();
             }
         }
     }
 }
 
-/// The non-empty cells of a row, or the position of a cell that has no column.
-fn cells<'a>(
-    names: &'a [String],
-    fields: impl Iterator<Item = &'a str>,
-    text: &str,
-    separator: u8,
-) -> Result<Vec<Cell<'a>>, usize> {
-    let (mut cells, mut at) = (Vec::with_capacity(names.len()), 0);
-    for (column, field) in fields.enumerate() {
-        let value = typed(field);
-        match names.get(column) {
-            _ if value == Token::Absent => {}
-            Some(name) if name.is_empty() => {}
-            Some(name) => cells.push(Cell { name, value, at }),
-            None => return Err(at),
-        }
-        let rest = &text.as_bytes()[at..];
-        at += if rest.starts_with(b"\"") { width(rest, separator) } else { rest.len().min(field.len() + 1) };
-    }
-    Ok(cells)
-}
-
-fn refuse_rounded(cells: &[Cell<'_>], file: &str, line: u64, text: &str) -> Result<(), FormatError> {
-    let Some(cell) = cells.iter().find(|cell| is_rounded(cell)) else { return Ok(()) };
-    let rest = &text.as_bytes()[cell.at..];
+fn rounded(file: &str, record: &RawRecord<'_>, cell: &Cell<'_>) -> FormatError {
+    let rest = &record.text.as_bytes()[cell.at..];
     let expected = "a time with all its digits: this one was rounded";
-    Err(FormatError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
+    FormatError::new(file, record.line, cell.at as u64 + 1, &found(rest), expected)
         .kind(ErrorKind::Content)
-        .help("spreadsheets keep 15 digits of a number; export the table again without one"))
+        .help("spreadsheets keep 15 digits of a number; export the table again without one")
 }
 
 /// Whether a time lost digits, as 1.76621E+18 has. Consecutive operations then seem to be concurrent.
-fn is_rounded(cell: &Cell<'_>) -> bool {
-    let (Token::Raw(number) | Token::Text(number)) = cell.value else { return false };
+fn is_rounded(column: &str, number: &str) -> bool {
     let Some((digits, exponent)) = number.split_once(['e', 'E']) else { return false };
     let shown = digits.split_once('.').map_or(0, |(_, fraction)| fraction.len());
     exponent.parse().is_ok_and(|exponent: usize| exponent > shown)
         && digits.parse::<f64>().is_ok()
-        && (matches!(Member::called(cell.name), Some(Member::Start | Member::End | Member::Time))
-            || crate::words::clock(cell.name).is_some())
-}
-
-/// How many bytes the first cell of a text takes, including the separator after it.
-fn width(text: &[u8], separator: u8) -> usize {
-    let mut quoted = 0;
-    if text.first() == Some(&b'"') {
-        quoted = 1;
-        while let Some(length) = text.get(quoted..).and_then(|rest| memchr(b'"', rest)) {
-            quoted += length + 1;
-            if text.get(quoted) != Some(&b'"') {
-                break;
-            }
-            quoted += 1;
-        }
-    }
-    let rest = text.get(quoted..).unwrap_or_default();
-    quoted + memchr(separator, rest).map_or(rest.len(), |length| length + 1)
+        && (matches!(Member::called(column), Some(Member::Start | Member::End | Member::Time))
+            || crate::words::clock(column).is_some())
 }
 
 /// The error for a cell after the last column.
@@ -481,59 +462,6 @@ fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> FormatError 
     FormatError::new(file, at.line, at.column, &found(rest.trim_end().as_bytes()), expected)
         .kind(ErrorKind::Content)
         .help("a value that holds the separator stands in double quotes, which follow the last separator at once")
-}
-
-/// The input from the header on, and the part of it that may still be requested.
-struct Raw<'i, 'r> {
-    input: &'i mut Input<'r>,
-    kept: Vec<u8>,
-    /// The offset of the first byte that is kept.
-    from: u64,
-    /// Why reading failed.
-    error: Option<FormatError>,
-}
-
-impl Raw<'_, '_> {
-    /// Copies bytes that were read, and drops the bytes before them.
-    fn copy(&mut self, range: Range<u64>, out: &mut Vec<u8>) {
-        let at = |offset: u64| usize::try_from(offset - self.from).unwrap_or(usize::MAX);
-        let (start, end) = (at(range.start), at(range.end));
-        out.clear();
-        out.extend_from_slice(&self.kept[start..end]);
-        if start > CHUNK {
-            self.kept.drain(..start);
-            self.from = range.start;
-        }
-    }
-
-    /// Whether the input ends there.
-    fn is_over(&mut self, offset: u64) -> Result<bool, FormatError> {
-        Ok(self.from + self.kept.len() as u64 == offset && self.input.peek(1)?.is_empty())
-    }
-
-    fn more(&mut self) -> Result<&[u8], FormatError> {
-        if self.kept.len() >= LIMIT {
-            return Err(self.input.too_long(self.input.place().line));
-        }
-        self.input.peek(1)?;
-        Ok(self.input.bytes())
-    }
-}
-
-impl Read for Raw<'_, '_> {
-    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        let length = match self.more() {
-            Ok(bytes) => bytes.len().min(out.len()),
-            Err(error) => {
-                self.error = Some(error);
-                return Err(io::Error::other("the input failed"));
-            }
-        };
-        out[..length].copy_from_slice(&self.input.bytes()[..length]);
-        self.kept.extend_from_slice(&out[..length]);
-        self.input.consume(length);
-        Ok(length)
-    }
 }
 
 #[cfg(test)]

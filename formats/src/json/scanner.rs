@@ -48,7 +48,7 @@ impl<'a> Scanner<'a> {
     }
 
     /// Begins after the bracket that opens an array or an object.
-    pub(super) fn inside(text: &'a str) -> Self {
+    pub(crate) fn inside(text: &'a str) -> Self {
         Self { text, at: 1 }
     }
 

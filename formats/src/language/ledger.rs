@@ -24,7 +24,7 @@ mod variety;
 mod versions;
 
 pub(crate) use advice::{Question, event_rules, question};
-pub(crate) use errors::{ErrorReport, Stated};
+pub(crate) use errors::{ErrorReport, Stated, may_say_why};
 pub(crate) use failures::Failure;
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
@@ -138,7 +138,6 @@ impl Entry {
 pub(crate) struct Ledger {
     entries: Vec<Entry>,
     by_name: FxHashMap<Box<str>, usize>,
-    count: u64,
     /// The entry after the last one that was asked for. Fields come in the same order on each line.
     next: usize,
     /// The isolation levels that transactions name: the first, and the first other one.
@@ -299,7 +298,6 @@ impl Ledger {
             );
         }
 
-        self.count += 1;
         let entry = &mut self.entries[at];
         entry.lines += 1;
         match value {
@@ -350,13 +348,11 @@ impl Ledger {
 
     /// Notes a failure that has several meanings. A followed history keeps no operation.
     pub(crate) fn failure(&mut self, failure: Failure, op: Option<OpId>) {
-        self.count += 1;
         self.failures.add(failure, op);
     }
 
     /// Notes what went wrong with an operation. A followed history keeps nothing.
     pub(crate) fn error(&mut self, report: ErrorReport, op: Option<OpId>) {
-        self.count += 1;
         self.errors.extend(op.map(|op| (op, report)));
     }
 
@@ -484,11 +480,6 @@ impl Ledger {
     pub(crate) fn cells(&self, is_wanted: fn(&str) -> bool) -> impl Iterator<Item = &[(OpId, Datum)]> {
         let columns = self.entries.iter().map(|entry| &entry.column);
         columns.filter(move |column| is_wanted(&column.name)).map(|column| &column.cells[..])
-    }
-
-    /// On how many lines fields were warned about.
-    pub(crate) fn count(&self) -> u64 {
-        self.count
     }
 
     /// The warnings and remarks about all fields that were left over, whatever their values.

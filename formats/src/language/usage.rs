@@ -44,6 +44,7 @@ mod nameless;
 mod order;
 mod overlap;
 mod packed;
+mod probe;
 mod record;
 mod repeats;
 mod reshape;
@@ -68,6 +69,7 @@ mod written;
 mod zeros;
 
 pub(crate) use answers::old_values::is_null_a_result;
+pub(crate) use apply::{found_places, unmatched};
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::{is_known as is_function, likely_meaning};
 pub(crate) use mapper::FieldMapper;
@@ -75,9 +77,11 @@ pub(crate) use missing::offer;
 pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
 pub(crate) use packed::Packed;
-pub(crate) use record::{Record, Standard};
+pub(crate) use probe::Probe;
+pub(crate) use record::Record;
+pub(crate) use reshape::note_on_dropped;
 pub(crate) use retries::Retries;
-pub(crate) use sample::{Origin, Sample};
+pub(crate) use sample::Sample;
 pub(crate) use start::begin;
 pub(crate) use steps::Interpretation;
 
@@ -90,13 +94,16 @@ pub(crate) use two_lines::come_in_twos;
 use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
-use crate::json::{Cell, Fault, Scanner, Token};
+use crate::json::{Fault, Scanner, Token};
 use crate::mapping::{Hint, Mapping};
 use crate::names::Member;
+use crate::record::RawRecord;
 use crate::recording::Source;
+use crate::templates::{Key, Templates};
 use field::{Field, Layouts};
-use repeats::Classes;
-pub(crate) use repeats::Repeats;
+use repeats::Class;
+pub(crate) use repeats::Batch;
+use repeats::Repeats;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_history::history::Datum;
@@ -119,7 +126,9 @@ pub(crate) struct Usage {
     rows: Vec<Record>,
     layouts: Layouts,
     repeats: Arc<Repeats>,
-    classes: Classes,
+    /// `None` while there are only a few records.
+    classes: Option<Templates<Class>>,
+    key: Key<'static>,
 }
 
 impl Usage {
@@ -127,42 +136,12 @@ impl Usage {
     pub(crate) fn new(options: &ReadOptions) -> Self {
         let mut usage = Self::default();
         usage.layouts.is_exact = options.mapping.is_complete;
-        usage.classes.signer.is_surveyed = options.survey.is_some();
-
         usage
     }
 
-    /// The record that a scanner has split into these cells.
-    pub(crate) fn record(
-        &mut self,
-        line: u64,
-        offset: u64,
-        text: &str,
-        cells: &[Cell<'_>],
-        mapping: &Mapping,
-    ) -> Result<Record, Fault> {
-        let cells = cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
-        let mut said = self.layouts.members(cells.clone().map(|cell| cell.name));
-        for (said, cell) in said.iter_mut().zip(cells) {
-            said.at = cell.at;
-            said.value = cell.datum(mapping)?;
-        }
-        Ok(Record::new(line, offset, text, said))
-    }
-
-    /// Adds the members of a line: names, values and positions.
-    pub(crate) fn add_fields(
-        &mut self,
-        line: u64,
-        offset: u64,
-        text: &str,
-        members: Vec<(String, Datum, usize)>,
-    ) {
-        let mut said = self.layouts.members(members.iter().map(|member| &*member.0));
-        for (said, (_, value, at)) in said.iter_mut().zip(members) {
-            (said.value, said.at) = (value, at);
-        }
-        self.add(Record::new(line, offset, text, said));
+    /// A copy of a record that the mapping and inference can change.
+    pub(crate) fn record(&mut self, raw: &RawRecord<'_>, mapping: &Mapping) -> Result<Record, Fault> {
+        self.layouts.record(raw, mapping)
     }
 
     /// Adds an event of the nemesis, which has only its text.

@@ -1,12 +1,12 @@
 //! The frozen word lists. Inference gives these words a meaning, and the ledger recognises them in the fields that are left.
 
-pub(super) mod answers;
-pub(super) mod fields;
+pub(crate) mod answers;
+pub(crate) mod fields;
 pub(super) mod unused;
 pub(super) mod versions;
 
 pub(crate) use answers::{
-    finds_nothing, is_done, is_error, is_no, is_timeout, is_unexplained_status, may_be_error,
+    finds_nothing, is_done, is_error, is_no, is_timeout, is_unexplained_status,
 };
 pub(crate) use fields::{
     clock, is_of_removal, is_timestamp, is_word, may_be_key, says_done_by_name, says_found_by_name,

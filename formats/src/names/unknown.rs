@@ -45,6 +45,14 @@ impl Called {
         (means, row)
     }
 
+    /// The member of this name or alias.
+    pub(crate) fn member(&mut self, name: &str) -> Option<Member> {
+        Member::from_name(name).or_else(|| match self.look_up(name).0 {
+            Means::Member(member) => Some(member),
+            Means::Nothing => None,
+        })
+    }
+
     /// The time that a name stands for. One in a second unit stays unknown, so that the history is read as a whole.
     fn clock(&mut self, name: &str) -> Option<Inferred> {
         let (member, unit) = self.infer?(name)?;

@@ -14,7 +14,7 @@ use crate::{detect, logs, table};
 use tribunal_history::advice::{Setting, say};
 
 /// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
-pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
+pub(crate) fn needs_records(format: Format, options: &ReadOptions) -> bool {
     let converts_lines =
         matches!(format, Format::Native | Format::Table) && options.mapping.units_of_interval().is_some();
 
@@ -22,14 +22,10 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
         _ if options.surveys_names() || options.mapping.converts_times() && !converts_lines => {
             format.has_records()
         }
-        Format::Native | Format::Table
-            if options.mapping.needs_all_records() || options.mapping.moves_fields() =>
-        {
-            true
-        }
+        Format::Native | Format::Table if options.mapping.needs_all_records() => true,
         Format::Native | Format::Table => options.keyed == Some(true) && !options.mapping.is_complete,
         Format::Porcupine if options.mapping.is_complete && options.keyed != Some(true) => {
-            options.mapping.needs_all_records() || options.mapping.moves_fields()
+            options.mapping.needs_all_records()
         }
         Format::Porcupine => options.rewrites(),
         _ => options.is_mapped && format.has_records(),

@@ -25,8 +25,8 @@ impl Known {
     }
 
     /// A text of any length.
-    pub(crate) fn pieces(text: &str) -> Vec<Self> {
-        text.as_bytes().chunks(WIDTH).filter_map(Self::new).collect()
+    pub(crate) fn pieces(text: &str) -> impl Iterator<Item = Self> {
+        text.as_bytes().chunks(WIDTH).filter_map(Self::new)
     }
 
     /// The number of bytes. It is 0 for the default, which has no text.

@@ -10,6 +10,7 @@
 use super::kind::function;
 pub(super) use super::kind::{Kind, outcome};
 use crate::clock::JEPSEN_NONE;
+use crate::edn::Members;
 use crate::error::FormatError;
 use crate::event::{Event, Field, Held, Name};
 use crate::format::{Format, NilRead};
@@ -52,6 +53,8 @@ pub(crate) struct Mapper<'a> {
     pub(super) is_sorted: bool,
     /// All events, if their words are interpreted together.
     pub(super) told: Option<Box<Usage>>,
+    /// Scratch: the members of such an event.
+    pub(super) members: Members,
     /// Scratch: the micro-operations of the event.
     pub(super) micros: Vec<Micro>,
     /// Scratch: the results of the event.
@@ -105,6 +108,7 @@ impl<'a> Mapper<'a> {
             is_sorted: false,
             told: (is_named || matches!(source.mode, Mode::Together) && source.format != Format::EtcdLog)
                 .then(|| Box::new(Usage::new(source.options))),
+            members: Members::default(),
             micros: Vec::new(),
             values: Vec::new(),
             notes: Notes::default(),
@@ -128,8 +132,7 @@ impl<'a> Mapper<'a> {
     #[inline]
     pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         if self.told.is_some() {
-            self.tell(event);
-            return Ok(());
+            return self.tell(event);
         }
         if (!self.reader.has_operations() || self.backwards.is_some()) && self.hold(event)? {
             return Ok(());

@@ -2,67 +2,54 @@
 //! [`usage`](crate::usage).
 
 use super::mapper::Mapper;
-use crate::edn::Lexer;
+use crate::edn::{Lexer, Members};
+use crate::error::FormatError;
 use crate::event::{Event, Name};
 use crate::format::Format;
 use crate::json::object;
-use crate::mapping::Mapping;
-use crate::scan::Stop;
+use crate::record::RawRecord;
 use tribunal_history::history::Datum;
-
-/// A member: its name, its value and its position.
-type Said = (String, Datum, usize);
 
 impl Mapper<'_> {
     /// Holds an event.
-    pub(super) fn tell(&mut self, event: &Event<'_>) {
-        let mapping = &self.source.options.mapping;
-        let said = match self.source.format {
-            Format::JepsenEdn | Format::Kv => in_edn(event.bytes, mapping).ok(),
-            Format::JepsenJson => in_json(event.bytes, mapping),
-            _ => None,
-        };
-        let said = said.unwrap_or_else(|| in_log(event));
+    ///
+    /// # Errors
+    /// If a number or an escape in it is out of range.
+    pub(super) fn tell(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
+        let Some(told) = &mut self.told else { return Ok(()) };
+        let options = self.source.options;
         let text = String::from_utf8_lossy(event.bytes);
-        if let Some(told) = &mut self.told {
-            told.add_fields(event.place.line, event.offset, &text, said);
-        }
-    }
-}
 
-/// All members of a map in EDN.
-fn in_edn(bytes: &[u8], mapping: &Mapping) -> Result<Vec<Said>, Stop> {
-    let (mut said, mut lexer) = (Vec::new(), Lexer::new(bytes, true));
-    lexer.at = 1;
-    while lexer.form()? != b'}' {
-        let name = lexer.datum(1)?;
-        lexer.form()?;
-        let at = lexer.at;
-        let name: String = if let Datum::Text(name) = name { name.into() } else { name.to_string() };
-        let value = lexer.field(&name, mapping)?;
-        said.push((name, value, at));
-    }
-    Ok(said)
-}
+        let mut lexer = Lexer::new(event.bytes, true);
+        let cells = match self.source.format {
+            Format::JepsenJson => object::members_so_far(&text),
+            Format::JepsenEdn | Format::Kv if self.members.read(&mut lexer, &options.mapping).is_ok() => {
+                self.members.cells().collect()
+            }
+            _ => {
+                self.members = members_in_log(event);
+                self.members.cells().collect()
+            }
+        };
 
-/// All members of an object.
-fn in_json(bytes: &[u8], mapping: &Mapping) -> Option<Vec<Said>> {
-    let cells = object::members(std::str::from_utf8(bytes).ok()?).ok()?;
-    cells.into_iter().map(|cell| Some((cell.name.to_owned(), cell.datum(mapping).ok()?, cell.at))).collect()
+        let record = RawRecord { line: event.place.line, offset: event.offset, text: &text, cells: &cells };
+        told.hold(&record, false, options).map_err(|fault| fault.error(self.source.name, record.line, 0, &text))
+    }
 }
 
 /// The members on a log line: the fields, and perhaps an error after them.
-fn in_log(event: &Event<'_>) -> Vec<Said> {
-    let field = |&name: &Name| {
-        let field = event.field(name)?;
-        Some((name.name().to_owned(), event.tape().datum(event.bytes, field.node), field.at))
-    };
-    let mut said: Vec<Said> = Name::ALL.iter().filter_map(field).collect();
-    let mut fields = event.bytes.split(|&byte| byte == b'\t').skip(4);
-    if let Some(error) = fields.next() {
+fn members_in_log(event: &Event<'_>) -> Members {
+    let mut members = Members::default();
+    for &name in Name::ALL {
+        if let Some(field) = event.field(name) {
+            members.add(name.name(), &event.tape().datum(event.bytes, field.node), field.at);
+        }
+    }
+
+    if let Some(error) = event.bytes.split(|&byte| byte == b'\t').nth(4) {
         let error = String::from_utf8_lossy(error);
         let error = error.trim().trim_start_matches(['[', ':']).split([' ', ']']).next().unwrap_or_default();
-        said.push(("error".into(), Datum::text(error), 0));
+        members.add("error", &Datum::text(error), 0);
     }
-    said
+    members
 }

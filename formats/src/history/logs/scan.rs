@@ -11,6 +11,7 @@ use crate::json::{Fault, Token};
 use crate::names::units::time_unit;
 use crate::native::Cell;
 use crate::notes::Notes;
+use crate::record::RawRecord;
 use crate::recording::Source;
 use crate::usage::{self, FieldMapper};
 use crate::{etcd_log, objects, table};
@@ -209,7 +210,8 @@ impl Scan<'_> {
 }
 
 impl table::Body for Scan<'_> {
-    fn row(&mut self, line: u64, _: u64, text: &str, cells: &[Cell<'_>]) -> bool {
+    fn row(&mut self, record: &RawRecord<'_>) -> bool {
+        let RawRecord { line, text, cells, .. } = *record;
         let as_json = |cell: &Cell<'_>| {
             if let Token::Text(text) = cell.value { crate::json::python::as_json(text) } else { None }
         };

@@ -23,26 +23,23 @@
 
 pub mod outline;
 mod passes;
-mod plain;
 pub mod strings;
 
 pub use passes::{Pass, read};
 
 use super::custom::is_custom;
 use super::line::{Draft, Scratch};
-use super::operation::{outcome, verb};
-use super::row::{Field, Row};
+use super::row::Field;
 use super::scan;
 use crate::error::{ErrorKind, FormatError, found};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::input::{Line, LineEnd};
-use crate::json::{Token, typed};
+use crate::json::{self, Token, typed};
 use crate::ledger;
 use crate::mapping::TXN;
-use crate::names::{Means, Verb};
-use crate::recording::Recording;
-use crate::recording::{Mode, Source};
-use plain::FIELDS;
+use crate::names::{self, Verb};
+use crate::record::{RawRecord, recycle};
+use crate::recording::{Mode, Recording, Source};
 use std::borrow::Cow;
 use std::fmt::Write as _;
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -101,92 +98,101 @@ const APART: usize = 1 << 20;
 #[derive(Debug)]
 pub struct Heading {
     names: Vec<String>,
-    /// The columns that hold members, first those with tribunal's own names. Each has its member and the index of its name among
-    /// the names that were looked up.
-    members: Vec<(usize, Field, u32)>,
-    /// The other columns that are not remarks: the index of each name, and whether any value there may change a verdict.
-    others: Vec<(usize, u32, bool)>,
-    /// The same for remarks, which count only as the error of a failed row.
-    remarks: Vec<(usize, u32, bool)>,
-    /// The positions of the members, for errors.
-    places: Vec<(Field, usize)>,
-    /// The columns of the [members of plain rows](FIELDS), where there are no others.
-    plain: Option<[Option<usize>; FIELDS.len()]>,
-    /// The member of each column by the mapping, once a row has become a record.
-    mapped: Option<Vec<Option<Field>>>,
+    /// The member of each column by its name, and by the mapping once a row has come.
+    members: Vec<Option<Field>>,
+    mapped: Vec<Option<Field>>,
     /// The column that marks a header.
     header: Option<usize>,
     scratch: Scratch,
+    spare_cells: Vec<json::Cell<'static>>,
 }
 
 impl Heading {
     /// Looks the names up.
     pub fn new<'n>(names: impl IntoIterator<Item = &'n str>) -> Self {
         let names: Vec<String> = names.into_iter().map(str::to_owned).collect();
-        let (mut scratch, mut members) = (Scratch::default(), Vec::new());
-        for own in [true, false] {
-            for (column, name) in names.iter().enumerate() {
-                let field = Field::from_name(name);
-                let (means, row) = scratch.found.called.look_up(name);
-                match field.map_or(means, Means::Member) {
-                    Means::Member(field)
-                        if !is_of_header(field) && own == Field::from_name(name).is_some() =>
-                    {
-                        members.push((column, field, row));
-                    }
-                    _ => {}
-                }
-            }
+        let member = |name: &String| Field::from_name(name).or(Field::called(name)).filter(|&field| !is_of_header(field));
+        Self {
+            members: names.iter().map(member).collect(),
+            mapped: Vec::new(),
+            header: names.iter().position(|name| name == Field::Tribunal.name()),
+            names,
+            scratch: Scratch::default(),
+            spare_cells: Vec::new(),
         }
-        let places = members.iter().map(|&(column, field, _)| (field, (column + 1) * APART)).collect();
-        let plain =
-            FIELDS.map(|field| members.iter().find(|member| member.1 == field).map(|member| member.0));
-        let plain = Some(plain).filter(|plain| plain.iter().flatten().count() == members.len());
-        let is_other = |&(column, _): &(usize, &String)| members.iter().all(|member| member.0 != column);
-        let other = |(column, name): (usize, &String)| {
-            (column, scratch.found.called.look_up(name).1, ledger::may_matter(name))
-        };
-        let unused = names.iter().enumerate().filter(is_other).map(other);
-        let (remarks, others) = unused.partition(|other| {
-            ledger::is_ignored(&names[other.0]) && !crate::names::is_request_id(&names[other.0])
-        });
-        let header = names.iter().position(|name| name == Field::Tribunal.name());
-        Self { names, members, others, remarks, places, plain, mapped: None, header, scratch }
     }
 
     /// The member that a column holds, by tribunal's own name. `None` if the column is not used. Its cells may then be
     /// [`Cell::Missing`], but only its values can show that it would change a verdict.
     #[must_use]
     pub fn member(&self, column: usize) -> Option<&'static str> {
-        self.members.iter().find(|member| member.0 == column).map(|member| member.1.name())
+        self.members.get(column)?.map(Field::name)
     }
 
-    fn has(&self, field: Field) -> bool {
-        self.members.iter().any(|member| member.1 == field)
-    }
-
-    /// Whether a row is the header of a history.
-    fn is_header(&self, cells: &[Cell<'_>]) -> bool {
-        self.header.is_some_and(|column| cells[column] != Cell::Missing)
-    }
-
-    /// Whether the unused cells of a row may be an error.
-    #[inline]
-    fn may_have_error(&self, cells: &[Cell<'_>]) -> bool {
-        let says_no = |&(column, field, _): &(usize, Field, u32)| match field {
-            Field::Ok => cells[column].token() == Token::Bool(false),
-            Field::Outcome => {
-                let word = cells[column].token().text().ok().flatten();
-                word.is_some_and(|word| word != "ok")
-            }
-            _ => false,
-        };
-        self.members.len() < self.names.len() && self.members.iter().any(says_no)
+    /// Whether a column is known to hold a remark, which counts only as the error of a failed row.
+    fn is_remark(&self, column: usize) -> bool {
+        let name = &self.names[column];
+        self.members[column].is_none() && ledger::is_ignored(name) && !names::is_request_id(name)
     }
 
     /// The columns whose names suggest no meaning.
     fn unknown(&self) -> impl Iterator<Item = &str> {
-        self.others.iter().filter(|other| !other.2).map(|other| &*self.names[other.0])
+        let others = (0..self.names.len()).filter(|&column| self.members[column].is_none() && !self.is_remark(column));
+        others.map(|column| &*self.names[column]).filter(|name| !ledger::may_matter(name))
+    }
+}
+
+/// The cells of a row, by the members that their columns hold.
+#[derive(Clone, Copy)]
+struct Members<'a> {
+    fields: &'a [Option<Field>],
+    cells: &'a [json::Cell<'a>],
+}
+
+impl<'a> Members<'a> {
+    fn has_column(self, field: Field) -> bool {
+        self.fields.contains(&Some(field))
+    }
+
+    #[inline]
+    fn get(self, field: Field) -> Token<'a> {
+        let own = self.fields.iter().zip(self.cells).filter(|(own, _)| **own == Some(field));
+        own.map(|(_, cell)| cell.value).find(|value| !matches!(value, Token::Absent)).unwrap_or_default()
+    }
+
+    #[inline]
+    fn has(self, field: Field) -> bool {
+        !matches!(self.get(field), Token::Absent)
+    }
+
+    /// The member whose missing cell means null. A table has no other way to say that.
+    #[inline]
+    fn missing_null(self, options: &ReadOptions) -> Option<Field> {
+        let holds_results = self.has_column(Field::Result) && is_custom(options, options.spec.as_deref());
+        if (self.has(Field::Value) && !holds_results) || self.has(Field::Result) {
+            return None;
+        }
+        if self.has_column(Field::F) && !self.has(Field::F) {
+            return None;
+        }
+
+        let word = |field| if let Token::Text(word) = self.get(field) { Some(word) } else { None };
+        let event = word(Field::Type).and_then(names::event_type);
+        let outcome = event.flatten().or_else(|| word(Field::Outcome).and_then(names::outcome));
+        let has_failed = outcome.is_some_and(|outcome| outcome != Outcome::Ok);
+        if holds_results {
+            return (!has_failed && !self.has(Field::Ok) && event != Some(None)).then_some(Field::Result);
+        }
+
+        let is_null = match word(Field::F).and_then(Verb::called).map(Verb::function) {
+            Some(Function::Txn) => false,
+            Some(Function::Read) if options.nil_read == Some(NilRead::Any) => false,
+            Some(function) if !function.returns_value() && event.is_none() => true,
+            _ => !has_failed,
+        };
+        let has_arguments = [Field::Old, Field::New, Field::Lock].into_iter().any(|field| self.has(field));
+        let has_column = self.has_column(Field::Value) || self.has_column(Field::Result);
+        (is_null && has_column && !has_arguments).then_some(Field::Value)
     }
 }
 
@@ -229,107 +235,67 @@ impl<'s> Table<'s> {
         if self.draft.is_wrong() {
             return;
         }
-        if heading.is_header(cells) {
-            return self.line(heading, number, cells);
+        if heading.header.is_some_and(|column| cells[column] != Cell::Missing) {
+            return self.line(heading, number, cells, None);
         }
-        if self.draft.makes_record(false) {
-            return self.record(heading, number, cells);
+
+        let options = self.source.options;
+        let makes_record = self.draft.makes_record(false);
+        let Heading { names, members, mapped, scratch, spare_cells, .. } = heading;
+        if makes_record && mapped.is_empty() {
+            mapped.extend(names.iter().map(|name| options.mapping.member_of(name)));
         }
-        let may_have_error = heading.may_have_error(cells);
-        let Heading { names, members, others, remarks, places, plain, scratch, .. } = heading;
-        let is_said = |other: &(usize, u32, bool)| match cells[other.0] {
-            Cell::Missing => false,
-            Cell::Bool(false) => true,
-            Cell::Json(json) => other.2 || json.contains('{'),
-            _ => other.2,
-        };
-        let remarks = if may_have_error { &remarks[..] } else { &[] };
-        let left = others.iter().chain(remarks).filter(|other| cells[other.0] != Cell::Missing);
-        let cell = |column: Option<usize>| column.map_or(Cell::Missing, |column| cells[column]);
-        if !may_have_error
-            && !others.iter().any(is_said)
-            && plain.is_some_and(|plain| self.draft.push_cells(plain.map(cell), number))
-        {
-            for &(column, ..) in left {
-                if !self.draft.is_wrong() {
-                    self.draft.left_cell(number, &names[column], cells[column].token());
-                }
-            }
-            return;
+
+        // An error that only the whole table shows cannot be relocated, so it needs the column itself.
+        let is_held = matches!(self.source.mode, Mode::Together);
+        let mut all = recycle(std::mem::take(spare_cells));
+        all.extend(names.iter().zip(cells).enumerate().map(|(column, (name, cell))| json::Cell {
+            name,
+            value: cell.token(),
+            at: if is_held { column } else { (column + 1) * APART },
+        }));
+
+        let row = Members { fields: if makes_record { mapped } else { members }, cells: &all };
+        let null = row.missing_null(options);
+        let may_be_kept = || !self.draft.takes_events() || row.get(Field::Process) == Token::Text("nemesis");
+        if !makes_record && (!row.has(Field::F) || (row.has(Field::Type) && may_be_kept())) {
+            return self.line(heading, number, cells, null);
         }
-        let tokens = |column: usize| cells[column].token();
-        let mut row = Row::of_columns(self.source.name, number, members, places, tokens, &mut scratch.found);
-        row.left.extend(left.map(|&(column, name, _)| (name, tokens(column))));
-        if row.has(Field::Type) || !row.has(Field::F) {
-            return self.line(heading, number, cells);
+        if all.iter().any(|cell| !matches!(cell.value, Token::Absent)) {
+            all.extend(null.map(|field| json::Cell { name: field.name(), value: Token::Null, at: 0 }));
+            self.draft.take(&RawRecord { line: number, offset: 0, text: "", cells: &all }, scratch);
         }
-        if is_custom(self.source.options, self.source.options.spec.as_deref()) {
-            let has = |field: Field| members.iter().any(|member| member.1 == field);
-            let result = if has(Field::Result) { Field::Result } else { Field::Value };
-            let is_told = row.has(result) || row.has(Field::Ok);
-            if has(result) && !is_told && outcome(&row) == Ok(Outcome::Ok) {
-                row.supply(result, Token::Null);
-            }
-        } else if !row.has(Field::Value) && self.returned_null(&row, members) {
-            row.supply(Field::Value, Token::Null);
-        }
-        self.draft.take(&row, scratch);
-        if let Some(error) = self.draft.error_mut() {
+        *spare_cells = recycle(all);
+
+        if let Some(error) = self.draft.error_mut().filter(|_| !is_held) {
             relocate(error, cells);
         }
     }
 
-    /// Whether a missing value means `null`.
+    /// Adds a row as the equivalent line of JSON, where the reader may keep its text: a header, a crash, an annotation, or an event that
+    /// may have to be sorted.
     #[cold]
-    fn returned_null(&self, row: &Row<'_>, members: &[(usize, Field, u32)]) -> bool {
-        let is_told =
-            [Field::Result, Field::Old, Field::New, Field::Lock].iter().any(|&field| row.has(field));
-        let has_value = members.iter().any(|member| matches!(member.1, Field::Value | Field::Result));
-        if is_told || !has_value {
-            return false;
-        }
-        let function = verb(row).map(Verb::function);
-        match function {
-            Ok(Function::Read) if self.source.options.nil_read == Some(NilRead::Any) => false,
-            Ok(function) if function.returns_value() => outcome(row) == Ok(Outcome::Ok),
-            Ok(Function::Txn) | Err(_) => false,
-            Ok(_) => true,
-        }
-    }
-
-    /// Adds a row as the equivalent line of JSON. This is used for calls, answers and crashes.
-    #[cold]
-    fn line(&mut self, heading: &mut Heading, number: u64, cells: &[Cell<'_>]) {
-        let (mut text, mut starts) = (String::from("{"), Vec::new());
-        let value_means = [Field::Value, Field::Result];
-        let has_answer = heading.members.iter().any(|&(column, field, _)| {
-            value_means.contains(&field) && cells[column].token() != Token::Absent
-        });
-        let is_known = heading.members.iter().any(|&(column, field, _)| {
-            field == Field::Type && matches!(cells[column], Cell::Text("ok" | "invoke" | ":ok" | ":invoke"))
-        });
-        let members = heading.members.iter().map(|member| (member.0, Some(member.1)));
-        let remarks = if heading.may_have_error(cells) { &heading.remarks[..] } else { &[] };
-        for (column, field) in
-            members.chain(heading.others.iter().chain(remarks).map(|other| (other.0, None)))
-        {
-            let is_null = field == Some(Field::Value) && !has_answer && is_known && heading.has(Field::Value);
-            if cells[column].token() == Token::Absent && !is_null {
-                continue;
-            }
+    fn line(&mut self, heading: &mut Heading, number: u64, cells: &[Cell<'_>], null: Option<Field>) {
+        let mut text = String::from("{");
+        let mut starts = Vec::new();
+        let mut columns = Vec::from_iter((0..cells.len()).filter(|&column| cells[column].token() != Token::Absent));
+        columns.retain(|&column| !heading.is_remark(column));
+        for column in columns {
             text.push_str(if text.len() > 1 { "," } else { "" });
             _ = write!(text, "{}:", Datum::text(&heading.names[column]));
             starts.push((text.len(), column));
             text.push_str(&cells[column].json());
         }
-        text.push('}');
         if starts.is_empty() {
             return;
         }
+        text.extend(null.map(|field| format!(",\"{}\":null", field.name())));
+        text.push('}');
+
         let line = Line { bytes: text.as_bytes(), number, offset: 0, end: LineEnd::Newline };
         let source = self.source;
         match scan(&line, &source, &mut heading.scratch) {
-            Ok(Some(row)) => self.draft.take(&row, &mut heading.scratch),
+            Ok(Some(row)) => self.draft.take_line(&row, &mut heading.scratch),
             Ok(None) => {}
             Err(fault) => self.draft.reject(*fault.error),
         }
@@ -387,7 +353,7 @@ impl<'s> Table<'s> {
             let error = error.kind(ErrorKind::Content).help(HELP);
 
             // If no column has a meaning, that is what is wrong with each row.
-            match self.draft.error_mut().filter(|first| first.line > 0 && heading.members.is_empty()) {
+            match self.draft.error_mut().filter(|first| first.line > 0 && heading.members.iter().all(Option::is_none)) {
                 Some(first) => *first = error,
                 None => self.draft.reject(error),
             }

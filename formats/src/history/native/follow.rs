@@ -5,8 +5,7 @@ mod whole;
 
 pub use transcript::Transcript;
 
-use super::layouts::{Layouts, Plain, Step};
-use super::line::{Draft, Scratch, no_event};
+use super::line::{Draft, Scratch, TakenEvent, no_event};
 use super::row::Field;
 use super::turns::{Held, Turn, Turns};
 use super::{duplicate, name, scan};
@@ -141,15 +140,12 @@ impl<'s> Follower<'s> {
     /// Processes the line at the start of `bytes` if it is a plain event, which is much faster. Returns its
     /// length with the line feed. Any other line must be given to [`line`](Self::line).
     pub fn plain_line(&mut self, bytes: &[u8]) -> Option<(usize, Followed)> {
-        if self.next.is_some() || self.whole.skims || !self.draft.follows_plain() {
+        if self.next.is_some() || self.whole.skims {
             return None;
         }
-        let (length, plain) = self.scratch.layouts.read::<Plain<'_>>(bytes)?;
-        if self.scratch.layouts.extras().len() > 0 || !self.turns.admits(plain.end) {
-            return None;
-        }
-
-        let op = self.draft.follow_event(&plain, self.number)?;
+        let is_due = |index| self.turns.admits(index);
+        let TakenEvent { bytes: length, op, is_call } =
+            self.draft.follow_known_line(bytes, self.number, is_due, &mut self.scratch)?;
         self.turns.pass();
         self.transcribe(&bytes[..length - 1], true, self.number);
         self.taken = self.number;
@@ -159,7 +155,7 @@ impl<'s> Follower<'s> {
         if self.draft.builder().key_count() > self.keys {
             self.settle();
         }
-        Some((length, if plain.step == Step::Call { Followed::Call(op) } else { Followed::Answer(op) }))
+        Some((length, if is_call { Followed::Call(op) } else { Followed::Answer(op) }))
     }
 
     /// The next held line whose turn has come. `all` means that no more input will come, so held lines are returned even before
@@ -227,7 +223,7 @@ impl<'s> Follower<'s> {
         if !header && self.transcript().is_some() && self.needs_all_lines() {
             return Ok(Followed::Nothing);
         }
-        self.draft.take(&row, &mut self.scratch);
+        self.draft.take_line(&row, &mut self.scratch);
         let taken = self.draft.last()?;
         if header || self.draft.builder().key_count() > self.keys {
             self.settle();
@@ -253,7 +249,7 @@ impl<'s> Follower<'s> {
         self.draft = Draft::followed(self.source, &self.name);
         self.turns = self.turns();
         // Each history must see the names of its fields on the general path.
-        self.scratch.layouts = Layouts::default();
+        self.scratch = Scratch::default();
         self.keys = 0;
         self.begin_transcript();
         self.settle();

@@ -4,23 +4,23 @@ mod account;
 mod again;
 mod backwards;
 mod beside;
+mod cache;
 mod details;
+mod dropped;
 mod event;
-mod fast;
 mod finish;
 mod impossible;
 mod order;
 mod records;
+mod repeats;
 mod time;
 
+pub(super) use cache::TakenEvent;
 pub(super) use event::no_event;
-pub(super) use records::scalar;
 pub(super) use time::typed;
 
 use super::custom;
 use super::ids::Ids;
-use super::layouts::Layouts;
-use super::mapped::Mapped;
 use super::operation::{Phase, outcome, parts};
 use super::row::{Field, Found, Row};
 use crate::absent::AbsentCount;
@@ -34,31 +34,34 @@ use crate::mapping::{Hint, REQUEST, Warning};
 use crate::notes::Notes;
 use crate::order::Clock;
 use crate::order::events::{Backwards, SortedBy};
+use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Resolutions, Retries, Usage};
+use cache::Cache;
+use dropped::Dropped;
 use rustc_hash::FxHashMap;
 use tribunal_history::advice::{Notice, at_line, say};
 use tribunal_history::history::orders::Doubt;
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
-use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Definition;
 
-/// Buffers that lines share, and the layouts of the last lines.
+/// Buffers that lines share, and what the reader has learned from them.
 #[derive(Default, Debug)]
 pub(super) struct Scratch {
-    pub(super) layouts: Layouts,
-    pub(super) mapped: Mapped,
+    cache: Option<Box<Cache>>,
     /// The members of the line that an operation does not store.
     pub(super) found: Found,
     micros: Vec<Micro>,
     values: Vec<Option<Value>>,
     form: Form,
+    /// The values of a record that are no scalars, one on each line.
+    json: String,
 }
 
 /// The part of a header that the pieces of a history need.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct LineRules {
     spec: Option<String>,
     versions: bool,
@@ -102,7 +105,12 @@ pub(super) struct Draft<'s> {
     records: Option<Box<Usage>>,
     /// Makes the records, if the mapping is applied to each line by itself.
     alone: Option<Box<Usage>>,
-    /// The units of the start and the duration in such a line.
+    /// Which records it has dropped, and which of its places they have had, one bit each.
+    dropped: Dropped,
+    found_places: u64,
+    /// The templates in the cache are known to follow the header of this history.
+    has_checked_cache: bool,
+    /// The units of the start and the duration in a line that is read by itself.
     interval_units: Option<(Option<i64>, i64)>,
     resolutions: Resolutions,
     is_sorted: bool,
@@ -166,6 +174,9 @@ impl<'s> Draft<'s> {
             backwards: None,
             records: is_together.then(usage),
             alone: (!is_together && source.options.rewrites()).then(usage),
+            dropped: Dropped::default(),
+            found_places: 0,
+            has_checked_cache: false,
             interval_units: source
                 .options
                 .mapping
@@ -305,22 +316,46 @@ impl<'s> Draft<'s> {
         }
     }
 
-    /// Processes one more line.
+    /// Processes one more line of JSON.
     #[inline]
-    pub(super) fn take(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
+    pub(super) fn take_line(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
         if self.error.is_some() {
             return;
         }
         self.begun = true;
         if self.makes_record(row.has(Field::Tribunal)) {
-            return self.tell(row, scratch);
+            self.take_line_as_record(row, scratch);
+        } else {
+            self.take_standard(row, scratch);
         }
-        self.take_standard(row, scratch);
+        if !row.has(Field::Tribunal) {
+            self.learn_line(row, scratch);
+        }
+    }
+
+    /// Processes one more record of another syntax.
+    #[inline]
+    pub(super) fn take(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) {
+        if self.error.is_some() || self.take_known(record, scratch).is_some() {
+            return;
+        }
+
+        self.begun = true;
+        let is_header = record.cells.iter().any(|cell| cell.name == Field::Tribunal.name());
+        if self.makes_record(is_header) {
+            self.take_as_record(record, false, scratch);
+        } else {
+            let row = Row::of(self.source.name, record, &mut scratch.found);
+            self.take_standard(&row, scratch);
+        }
+        if !is_header {
+            self.learn_record(record, scratch);
+        }
     }
 
     /// Processes a line whose members need no mapping.
     #[inline]
-    fn take_standard(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
+    pub(super) fn take_standard(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
         let taken = if row.has(Field::Type) {
             self.event(row, scratch)
         } else if row.has(Field::F) {
@@ -389,15 +424,23 @@ impl<'s> Draft<'s> {
                 .hints([retry])
                 .cause(Cause::RepeatedId));
         }
-        self.details(row, op, scratch)?;
-        if row.is_json() {
-            scratch.layouts.learn(
-                row.text,
-                parts.spelled.function == Function::Call,
-                &mut scratch.found.called,
-            );
-        }
-        Ok(())
+        self.details(row, op, scratch)
+    }
+
+    /// Whether the next whole operation may take the fast path. The first one never does.
+    #[inline]
+    pub(super) fn takes_operations(&self) -> bool {
+        self.style == Some(Style::Operations)
+    }
+
+    /// The same for an event. If they are checked as they come, or the newest comes first, more must be done for each.
+    #[inline]
+    pub(super) fn takes_events(&self) -> bool {
+        self.has_events() && self.followed.is_none() && self.backwards.is_none()
+    }
+
+    pub(super) fn note_own_names(&mut self, has_own_names: bool) {
+        self.has_own_names |= has_own_names;
     }
 
     /// Whether its lines are calls and answers.
@@ -424,12 +467,6 @@ impl<'s> Draft<'s> {
         self.source.options.nil_read
     }
 
-    /// The unit of its times.
-    #[inline]
-    pub(super) fn unit(&self) -> Unit {
-        self.unit
-    }
-
     /// Whether it is made of several files.
     pub(super) fn is_joined(&self) -> bool {
         self.source.options.is_joined
@@ -440,9 +477,9 @@ impl<'s> Draft<'s> {
         &mut self.ids
     }
 
-    /// A put is known to write a register.
-    pub(super) fn puts_write(&self) -> bool {
-        SpecKind::meaning(spec(&self.source, self.header.as_ref()), Function::Put) == Function::Write
+    /// The data type that the options or its header name.
+    pub(super) fn spec(&self) -> Option<&str> {
+        spec(&self.source, self.header.as_ref())
     }
 
     /// Whether its calls are identified by name.
@@ -469,7 +506,7 @@ impl<'s> Draft<'s> {
     }
 
     /// Its data type, if its calls are identified by name and are declared.
-    fn definition(&self) -> Option<&'static Definition> {
+    pub(super) fn definition(&self) -> Option<&'static Definition> {
         self.source.options.definition(spec(&self.source, self.header.as_ref()))
     }
 
@@ -480,6 +517,7 @@ impl<'s> Draft<'s> {
         } else if row.has(Field::Log) {
             self.log(row)
         } else if row.has(Field::Tribunal) {
+            self.has_checked_cache = false;
             self.header(row, found)
         } else {
             let expected = "an operation (\"process\", \"f\"), a header (\"tribunal\"), an event or a log";

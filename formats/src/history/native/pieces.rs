@@ -336,18 +336,18 @@ fn parse<'s>(
     scratch: &mut Scratch,
 ) -> Option<Parsed<'s>> {
     loop {
-        let (length, plain) = piece.plain(input.bytes(), (input.place().line, input.offset()), scratch);
-        input.pass_lines(length, plain);
-        let Some(line) = input.next_line().ok()? else { break };
-        let Some(row) = scan(&line, source, scratch).ok()? else { continue };
-        let is_operation = row.has(Field::F) || piece.is_mapped() && row.misplaced().next().is_none();
-        if !is_operation || row.has(Field::Type) {
-            return None;
-        }
-        piece.take(&row, scratch);
+        let taken = piece.take_known_lines(input.bytes(), input.place().line, input.offset(), scratch);
+        input.pass_lines(taken.bytes, taken.lines);
         if piece.is_wrong() || piece.has_events() {
             return None;
         }
+        let Some(line) = input.next_line().ok()? else { break };
+        let Some(row) = scan(&line, source, scratch).ok()? else { continue };
+        let is_operation = row.has(Field::F) || piece.is_mapped() && row.misplaced().next().is_none();
+        if !is_operation {
+            return None;
+        }
+        piece.take_line(&row, scratch);
     }
     Some(Parsed { piece, lines: input.place().line - 1 })
 }

@@ -10,7 +10,7 @@ pub(crate) use scanned::Scanned;
 use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
 use crate::names::Means;
-use crate::usage::Record;
+use crate::record::RawRecord;
 use std::borrow::Cow;
 use tribunal_history::history::{HistoryBuilder, Value};
 
@@ -82,7 +82,9 @@ pub(super) struct Row<'a> {
     /// Another outcome than `outcome`, under another name.
     rival: Option<Token<'a>>,
     /// The positions of the members' values in the text, if it is not JSON.
-    places: Cow<'a, [(Field, usize)]>,
+    places: Vec<(Field, usize)>,
+    /// Those are no positions, but the places of members in its text, which is JSON.
+    pub(super) counts_members: bool,
     /// The event that it stands for, if it is in one of Jepsen's formats. Its text is then empty.
     pub(super) scanned: Option<&'a Scanned<'a>>,
 }
@@ -101,7 +103,8 @@ impl<'a> Row<'a> {
             rare: Vec::new(),
             left: Vec::new(),
             rival: None,
-            places: Cow::Borrowed(&[]),
+            places: Vec::new(),
+            counts_members: false,
             scanned: None,
         }
     }
@@ -157,15 +160,9 @@ impl<'a> Row<'a> {
         Ok(row)
     }
 
-    /// Makes a row from members that were split elsewhere. `text` is the text that they came from.
-    pub(super) fn of(
-        file: &'a str,
-        line: u64,
-        offset: u64,
-        text: &'a str,
-        cells: &[Cell<'a>],
-        found: &mut Found,
-    ) -> Self {
+    /// Makes a row from the cells that another scanner has found.
+    pub(super) fn of(file: &'a str, record: &RawRecord<'a>, found: &mut Found) -> Self {
+        let RawRecord { line, offset, text, cells } = *record;
         let mut row = Self::new(file, line, offset, text);
         found.clear();
         // A member with tribunal's own name has priority over one with another name for it.
@@ -178,7 +175,7 @@ impl<'a> Row<'a> {
                 let (means, name) = found.called.look_up(cell.name);
                 match field.map_or(means, Means::Member) {
                     Means::Member(field) if row.adopt(field, cell.value) => {
-                        row.places.to_mut().push((field, cell.at));
+                        row.places.push((field, cell.at));
                         found.lent.extend((!own).then_some((field, name)));
                     }
                     _ => row.left.push((name, cell.value)),
@@ -188,19 +185,19 @@ impl<'a> Row<'a> {
         row
     }
 
-    /// Makes a row from cells whose meanings are settled.
+    /// Makes a row from cells whose meanings are settled. They take the place of those of the record.
     pub(super) fn of_record(
         file: &'a str,
-        record: &'a Record,
+        record: &RawRecord<'a>,
         cells: impl Iterator<Item = (Option<Field>, Cell<'a>)>,
         found: &mut Found,
     ) -> Self {
-        let mut row = Self::new(file, record.line, record.offset, &record.text);
+        let mut row = Self::new(file, record.line, record.offset, record.text);
         found.clear();
         for (field, cell) in cells {
             match field.filter(|&field| !row.has(field) && row.adopt(field, cell.value)) {
                 Some(field) => {
-                    row.places.to_mut().push((field, cell.at));
+                    row.places.push((field, cell.at));
                     if cell.name != field.name()
                         && !matches!(field, Field::Process | Field::F | Field::Start | Field::End)
                     {
@@ -208,30 +205,6 @@ impl<'a> Row<'a> {
                     }
                 }
                 None => row.left.push((found.called.look_up(cell.name).1, cell.value)),
-            }
-        }
-        row
-    }
-
-    /// Makes a row from the cells of columns whose names were looked up before. Their meanings are given in order of priority.
-    /// `places` are the positions of their values.
-    #[inline]
-    pub(super) fn of_columns(
-        file: &'a str,
-        line: u64,
-        columns: &[(usize, Field, u32)],
-        places: &'a [(Field, usize)],
-        tokens: impl Fn(usize) -> Token<'a>,
-        found: &mut Found,
-    ) -> Self {
-        let mut row = Self { places: Cow::Borrowed(places), ..Self::new(file, line, 0, "") };
-        found.clear();
-        for &(column, field, name) in columns {
-            let token = tokens(column);
-            match token {
-                Token::Absent => {}
-                _ if row.adopt(field, token) => found.lent.push((field, name)),
-                _ => row.left.push((name, token)),
             }
         }
         row

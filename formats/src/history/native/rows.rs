@@ -1,25 +1,15 @@
 //! Operations that come as rows of named members, not as lines of JSON: those of a table, or of another program's objects.
 //!
-//! The reader of such a format cuts its text into [`Cell`]s and passes them on, one row at a time. From there on, a row means the
+//! The reader of such a format cuts its text into a [`RawRecord`] and passes that on, one row at a time. From there on, a row means the
 //! same as a native line with these members. All names that [`crate::names`] lists are known, in any spelling. Rows with a `type`
 //! are calls and answers. Unknown members are named in a note. An error names the line, and the column of the cell.
-//!
-//! ```text
-//! let mut rows = Rows::new(source, "");        // the name of the history inside its file, if it has one
-//! while let Some(record) = …  {
-//!     // `value` is a `json::Token`: a JSON value as `Scanner::token` gives it, or a cell of text typed by `Token::of_cell`
-//!     let cells = [Cell { name: "client", value: Token::of_cell("3"), at: 0 }, …];
-//!     rows.take(line, offset, text, &cells); // `text` is what stands on the line, `at` a position in it
-//! }
-//! rows.note("a title above the header was ignored".into());
-//! sink(rows.finish())
-//! ```
 
 use super::line::{Draft, Scratch};
-use super::row::{Cell, Field, Row, Scanned};
+use super::row::{Row, Scanned};
 use crate::error::FormatError;
 use crate::ledger::Site;
 use crate::order::events::SortedBy;
+use crate::record::RawRecord;
 use crate::recording::{Parsed, Source};
 use crate::usage::Usage;
 use tribunal_history::advice::Notice;
@@ -57,19 +47,10 @@ impl<'s> Rows<'s> {
         rows
     }
 
-    /// Adds the next row. Its text is at `offset` of the input, in this 1-based line. After an error, rows are skipped.
-    pub(crate) fn take(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) {
-        if self.draft.push_row(cells, line, &mut self.scratch.found.called).is_some() {
-            return;
-        }
-
-        let is_header = cells.iter().any(|cell| cell.name == Field::Tribunal.name());
-        if self.draft.makes_record(is_header) && !self.draft.is_wrong() {
-            self.draft.tell_cells((line, offset), text, cells, &mut self.scratch);
-        } else if !self.draft.is_wrong() {
-            let row = Row::of(self.source.name, line, offset, text, cells, &mut self.scratch.found);
-            self.draft.take(&row, &mut self.scratch);
-        }
+    /// Adds the next record. After an error, records are skipped.
+    #[inline]
+    pub(crate) fn take(&mut self, record: &RawRecord<'_>) {
+        self.draft.take(record, &mut self.scratch);
     }
 
     /// Adds the next event of a client, and returns its operation.
@@ -154,7 +135,7 @@ impl<'s> Rows<'s> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::json::Token;
+    use crate::json::{Cell, Token};
     use crate::{Format, ReadOptions};
     use tribunal_history::history::{Function, OpId};
 
@@ -172,7 +153,7 @@ mod tests {
                 found
             });
             let cells: Vec<_> = cells.collect();
-            rows.take(line, 0, text, &cells);
+            rows.take(&RawRecord { line, offset: 0, text, cells: &cells });
         }
         let recording = rows.finish();
         let history = recording.history.unwrap();
@@ -188,7 +169,8 @@ mod tests {
         let source = Source::new("a.csv", Format::Native, &options);
         let mut rows = Rows::new(&source, "");
         let cell = |name, text, at| Cell { name, value: Token::of_cell(text), at };
-        rows.take(7, 0, "0;shake", &[cell("process", "0", 0), cell("f", "shake", 2)]);
+        let cells = &[cell("process", "0", 0), cell("f", "shake", 2)];
+        rows.take(&RawRecord { line: 7, offset: 0, text: "0;shake", cells });
         let error = rows.finish().history.unwrap_err();
         assert_eq!((error.line, error.column, error.found.as_str()), (7, 3, "`shake`"));
     }

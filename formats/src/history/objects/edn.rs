@@ -4,14 +4,14 @@
 //! converted to JSON texts.
 
 use super::Object;
-use crate::edn::Lexer;
+use crate::edn::{Lexer, Members};
 use crate::error::{ErrorKind, FormatError};
 use crate::input::{Input, LIMIT};
 use crate::jepsen::fault;
-use crate::json::Scanner;
 use crate::mapping::Mapping;
 use crate::names::Member;
-use crate::native::{Cell, Rows};
+use crate::native::Rows;
+use crate::record::RawRecord;
 use crate::recording::{Sink, Source};
 use crate::scan::{Stop, utf8};
 use tribunal_history::history::Datum;
@@ -96,14 +96,12 @@ pub(crate) fn each(
     Ok(())
 }
 
-/// A member: its name, its value in JSON, and its position in the map.
-type Entry = (String, String, usize);
-
 fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -> Result<(), FormatError> {
     let (file, mapping) = (source.name, &source.options.mapping);
-    let (mut whole, mut entries) = (false, Vec::new());
+    let mut whole = false;
+    let mut members = Members::default();
     loop {
-        let (start, end) = match next(input.bytes(), whole, mapping, &mut entries) {
+        let (start, end) = match next(input.bytes(), whole, mapping, &mut members) {
             Ok(Some(place)) => place,
             Ok(None) => return Ok(()),
             Err(Stop::Incomplete) if !whole => {
@@ -129,12 +127,9 @@ fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -
             let at = stop.at();
             fault(file, input.locate(at), &bytes[at..], stop)
         })?;
-        if !entries.is_empty() {
-            let cells = entries.iter().map(|(name, json, at)| {
-                let value = Scanner::new(json).token().unwrap_or_default();
-                Cell { name, value, at: *at }
-            });
-            rows.take(place.line, offset, text, &cells.collect::<Vec<_>>());
+        let cells = Vec::from_iter(members.cells().filter(|_| text.starts_with('{')));
+        if !cells.is_empty() {
+            rows.take(&RawRecord { line: place.line, offset, text, cells: &cells });
             if rows.is_wrong() {
                 let object = Object { text, line: place.line, column: place.column, offset };
                 rows.relocate(|error| object.relocate(error));
@@ -145,14 +140,13 @@ fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -
     }
 }
 
-/// Reads the next map into `entries` and returns its position. A bracket of a list around all maps has a position but no entries.
+/// Reads the next map into `members` and returns its position, or that of a bracket of a list around all maps.
 fn next(
     bytes: &[u8],
     whole: bool,
     mapping: &Mapping,
-    entries: &mut Vec<Entry>,
+    members: &mut Members,
 ) -> Result<Option<(usize, usize)>, Stop> {
-    entries.clear();
     let mut lexer = Lexer::new(bytes, whole);
     let start = loop {
         match lexer.blank() {
@@ -170,24 +164,6 @@ fn next(
             }
         }
     };
-    lexer.at += 1;
-    loop {
-        let name = match lexer.form()? {
-            b'}' => return Ok(Some((start, lexer.at + 1))),
-            b':' => {
-                let (from, to) = lexer.keyword()?;
-                utf8(&bytes[from..to], from)?.to_owned()
-            }
-            _ => match lexer.datum(1)? {
-                Datum::Text(name) => name.into(),
-                name => name.to_string(),
-            },
-        };
-        if lexer.form()? == b'}' {
-            return Err(Stop::Bad(lexer.at, "a value behind each name"));
-        }
-        let at = lexer.at - start;
-        let value = lexer.field(&name, mapping)?;
-        entries.push((name, value.to_string(), at));
-    }
+    members.read(&mut lexer, mapping)?;
+    Ok(Some((start, lexer.at)))
 }

@@ -10,11 +10,12 @@
 //! only in their data still [repeat](crate::usage) each other. Matching takes time linear in the line.
 
 use super::skipped::Skipped;
-use super::{Body, Numbers, refuse_rounded};
+use super::{Body, Numbers};
 use crate::error::FormatError;
 use crate::input::{Input, LineEnd};
 use crate::json::{Cell, Token, typed};
 use crate::mapping::Pattern;
+use crate::record::{RawRecord, recycle};
 use crate::recording::Source;
 use regex::CaptureLocations;
 use std::borrow::Cow;
@@ -42,6 +43,7 @@ pub(super) fn scan(
     let mut skipped = Skipped::new(source);
     let mut numbers = Numbers::default();
     let mut row = String::new();
+    let mut spare_cells: Vec<Cell<'static>> = Vec::new();
 
     while let Some(line) = input.next_line()? {
         // Only a line that matches must be UTF-8, because other programs may write to the same log.
@@ -60,17 +62,19 @@ pub(super) fn scan(
             continue;
         };
         let matcher = &matchers[found];
-        let cells = matcher.cells(exact?);
-        refuse_rounded(&cells, source.name, line.number, text)?;
-        numbers.add(&cells, source);
+        let mut cells = recycle(spare_cells);
+        matcher.add_cells(exact?, &mut cells);
+        let record = RawRecord { line: line.number, offset: line.offset, text, cells: &cells };
+        numbers.add(&record, source)?;
         skipped.note_row(&cells);
 
         matcher.report_rest(line.number, text, &mut skipped);
 
         matcher.write_row(text, &mut row);
-        if !rows.row(line.number, line.offset, &row, &cells) {
+        if !rows.row(&RawRecord { text: &row, ..record }) {
             return Ok(());
         }
+        spare_cells = recycle(cells);
     }
 
     let idle = matchers.iter().find(|matcher| !matcher.has_matched).map(|matcher| matcher.pattern);
@@ -103,16 +107,12 @@ impl<'m> LineMatcher<'m> {
             .filter_map(|&(group, name)| self.locations.get(group).map(|(start, end)| (name, start..end)))
     }
 
-    fn cells<'l>(&self, line: &'l str) -> Vec<Cell<'l>>
+    fn add_cells<'l>(&self, line: &'l str, cells: &mut Vec<Cell<'l>>)
     where
         'm: 'l,
     {
-        let mut cells = Vec::with_capacity(self.groups.len());
-        for (name, place) in self.captures() {
-            cells.push(Cell { name, at: place.start, value: typed(&line[place]) });
-        }
-        cells.retain(|cell| cell.value != Token::Absent);
-        cells
+        let all = self.captures().map(|(name, place)| Cell { name, at: place.start, value: typed(&line[place]) });
+        cells.extend(all.filter(|cell| !matches!(cell.value, Token::Absent)));
     }
 
     /// Passes on what is before the first field of the last match, and after its last one.

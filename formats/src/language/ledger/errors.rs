@@ -37,7 +37,7 @@ use tribunal_history::spec::{Answer, answers};
 const SHOWN: usize = 6;
 
 /// What a record says went wrong.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(crate) struct ErrorReport {
     function: Box<str>,
     /// The names and values of the fields that say it.
@@ -102,7 +102,8 @@ impl ErrorReport {
     }
 }
 
-fn may_say_why(name: &str, value: &Datum, stated: Stated) -> bool {
+/// Whether an unused field may say why a call did not succeed.
+pub(crate) fn may_say_why(name: &str, value: &Datum, stated: Stated) -> bool {
     let is_message = matches!(value, Datum::Text(text) if text.contains(' ')) && names::is_remark(name);
     may_be_error(name, value) || finds_nothing(value) || is_message && stated == Stated::InOwnWords
 }

@@ -23,7 +23,7 @@ use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 const LISTED: usize = 8;
 
 /// How one record says that its operation did not succeed.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Failure {
     form: Form,
     error: Option<Datum>,

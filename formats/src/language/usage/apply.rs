@@ -51,18 +51,21 @@ fn place_all(row: &mut Record, places: &[Place]) {
     }
 }
 
+/// The places of a mapping at which a record has something, one bit each.
+pub(crate) fn found_places(row: &Record, mapping: &Mapping) -> u64 {
+    let is_standard = |path: &str| Member::from_name(path).is_some_and(|member| row.get(member).is_some());
+    let is_found = |place: &Place| place.paths.iter().any(|path| has(row, path) || is_standard(path));
+    (0..u64::BITS).zip(mapping.places()).map(|(bit, place)| u64::from(is_found(place)) << bit).sum()
+}
+
 /// A note for each standard field that the mapping places where no record has anything, as a misspelled name does.
-pub(super) fn unmatched(rows: &[Record], mapping: &Mapping) -> Vec<String> {
-    let is_standard =
-        |row: &Record, path| Member::from_name(path).is_some_and(|member| row.get(member).is_some());
-    let is_found = |path| rows.iter().any(|row| has(row, path) || is_standard(row, path));
-    let places =
-        mapping.places().filter(|place| !rows.is_empty() && !place.paths.iter().any(|path| is_found(path)));
+pub(crate) fn unmatched(found: u64, mapping: &Mapping) -> Vec<String> {
+    let places = (0..u64::BITS).zip(mapping.places()).filter(|(bit, _)| found >> bit & 1 == 0);
 
     let note = |place: &Place| {
         format!("no record has {}, where the mapping has the {}", Datum::text(&place.paths[0]), place.role)
     };
-    places.map(note).collect()
+    places.map(|(_, place)| note(place)).collect()
 }
 
 pub(super) fn has(row: &Record, path: &str) -> bool {

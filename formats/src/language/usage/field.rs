@@ -1,6 +1,10 @@
 //! The members of a line, and which of tribunal's members their names stand for.
 
+use super::Record;
+use crate::json::{Fault, Token};
+use crate::mapping::Mapping;
 use crate::names::Member;
+use crate::record::RawRecord;
 use rustc_hash::FxHashMap;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -73,6 +77,16 @@ pub(super) struct Layouts {
 }
 
 impl Layouts {
+    pub(super) fn record(&mut self, raw: &RawRecord<'_>, mapping: &Mapping) -> Result<Record, Fault> {
+        let cells = raw.cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
+        let mut fields = self.members(cells.clone().map(|cell| cell.name));
+        for (field, cell) in fields.iter_mut().zip(cells) {
+            field.at = cell.at;
+            field.value = cell.datum(mapping)?;
+        }
+        Ok(Record::new(raw.line, raw.offset, raw.text, fields))
+    }
+
     /// The members of these names, without values.
     pub(super) fn members<'a>(&mut self, names: impl Iterator<Item = &'a str> + Clone) -> Vec<Field> {
         let fits = |layout: &Vec<Field>| layout.iter().map(|said| &*said.name).eq(names.clone());

@@ -16,6 +16,8 @@ pub(crate) struct Record {
     pub(super) fields: Vec<Field>,
     /// How many records it stands for. In a [sample](super::sample), a model stands for its repeats too.
     pub(super) weight: u64,
+    /// In a sample: its place among the models.
+    pub(super) place: u32,
     /// Its function as it was recorded, if that was renamed.
     pub(super) called: Option<Datum>,
     /// It is a response that names no function, and has got that of its invocation.
@@ -48,7 +50,7 @@ pub(super) struct Attempt {
 }
 
 /// What becomes of a record.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default, PartialEq, Debug)]
 pub(super) struct Fate {
     pub(super) is_dropped: bool,
     /// The path of a list with one operation for each item.
@@ -61,22 +63,6 @@ pub(super) struct Fate {
     pub(super) error: Option<ErrorReport>,
 }
 
-/// What a record with only the plainest fields says apart from its data.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Standard {
-    pub(crate) function: Function,
-    /// As [`Record::event`].
-    pub(crate) event: Option<Option<Outcome>>,
-    pub(crate) outcome: Outcome,
-    pub(crate) meaning: Option<Meaning>,
-    /// It has an argument or a result.
-    pub(crate) has_value: bool,
-    /// Of a cas: its yes or no, and whether its arguments have fields of their own.
-    pub(crate) answer: Option<bool>,
-    pub(crate) has_old: bool,
-    pub(crate) has_new: bool,
-}
-
 impl Record {
     pub(super) fn new(line: u64, offset: u64, text: &str, fields: Vec<Field>) -> Self {
         Self {
@@ -85,6 +71,7 @@ impl Record {
             text: text.into(),
             fields,
             weight: 1,
+            place: 0,
             called: None,
             inherits_function: false,
             meaning: None,
@@ -207,7 +194,7 @@ impl Record {
     }
 
     /// For a call or an answer: `None` for a call, otherwise the outcome.
-    pub(super) fn event(&self) -> Option<Option<Outcome>> {
+    pub(crate) fn event(&self) -> Option<Option<Outcome>> {
         match self.get(Member::Type)? {
             Datum::Text(name) => match &**name {
                 "invoke" => Some(None),
@@ -242,11 +229,11 @@ impl Record {
     }
 
     /// What its function is called.
-    pub(super) fn function(&self) -> Option<&str> {
+    pub(crate) fn function(&self) -> Option<&str> {
         if let Some(Datum::Text(name)) = self.get(Member::F) { Some(name) } else { None }
     }
 
-    pub(super) fn verb(&self) -> Option<Verb> {
+    pub(crate) fn verb(&self) -> Option<Verb> {
         Verb::called(self.function()?)
     }
 
@@ -269,36 +256,38 @@ impl Record {
         self.rename(function);
     }
 
-    /// What it says apart from its data, if it has only the plainest fields.
-    pub(crate) fn standard(&self) -> Option<Standard> {
-        use Member::{End, F, Index, Key, Process, Start, Time, Type, Value};
-        let function = Function::from_name(self.function()?)?;
-        let (reads, event) = (function.returns_value(), self.event());
-        let is_whole_cas =
-            function == Function::Cas && event.is_none() && self.outcome() == Some(Outcome::Ok);
-        let is_plain = |field: &Field| match field.member {
-            None => true,
-            Some(_) if matches!(field.value, Datum::Map(_)) => false,
-            Some(Process | F | Key | Value) => true,
-            Some(Member::Old | Member::New) => is_whole_cas && self.get(Member::Old).is_some(),
-            Some(Member::Ok) => is_whole_cas && matches!(field.value, Datum::Bool(_)),
-            Some(Start | End | Member::Outcome) => event.is_none(),
-            Some(Type | Time | Index) => event.is_some(),
-            Some(Member::Result) => reads || field.value == Datum::Null,
-            Some(_) => false,
-        };
-        let has_value = self.get(Value).is_some() || reads && self.get(Member::Result).is_some();
-        let outcome = self.outcome().unwrap_or(Outcome::Info);
-        self.fields.iter().all(is_plain).then_some(Standard {
-            function,
-            event,
-            outcome,
-            meaning: self.meaning,
-            has_value,
-            answer: self.get(Member::Ok).map(|answer| *answer == Datum::Bool(true)),
-            has_old: self.get(Member::Old).is_some(),
-            has_new: self.get(Member::New).is_some(),
-        })
+    pub(crate) fn process(&self) -> Option<&Datum> {
+        self.get(Member::Process)
+    }
+
+    /// Lets the field at a place stand for a member, or for none.
+    pub(crate) fn give_meaning(&mut self, place: usize, member: Option<Member>) {
+        self.fields[place].member = member;
+    }
+
+    /// Whether a rule says that its result is what was there before.
+    pub(crate) fn has_previous(&self) -> bool {
+        self.meaning == Some(Meaning::Previous)
+    }
+
+    /// Whether the history must know more about it than its fields.
+    pub(crate) fn has_findings(&self) -> bool {
+        self.fate.is_some() || self.had_result || self.is_ignored_read() || self.is_implied_null()
+    }
+
+    /// Whether it differs from another record at most in its fields.
+    pub(crate) fn has_findings_of(&self, other: &Self) -> bool {
+        self.fate == other.fate
+            && self.had_result == other.had_result
+            && self.meaning == other.meaning
+            && self.called == other.called
+    }
+
+    /// How a float was written in the field that begins at a position.
+    pub(crate) fn spelling(&self, value: &Datum, at: usize) -> Option<&str> {
+        let &Datum::Float(float) = value else { return None };
+        let mut numbers = self.text.get(at..)?.split(|c: char| !c.is_ascii_digit() && !"+-.eE".contains(c));
+        numbers.find(|number| number.contains('.') && number.parse() == Ok(float))
     }
 
     /// Its fields: the member that each stands for, its recorded name, its value and its position.

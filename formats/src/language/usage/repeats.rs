@@ -6,30 +6,26 @@
 //! repeat             5                       k12         18
 //! ```
 //!
-//! Every record is classified by its [`signature`]. The first few of each class are kept whole, and the last of those is the model of
-//! all later ones. So a record with a new field, word or type is always kept whole, wherever it stands.
+//! The records of one [template](crate::templates) are a class. The first few of each class are kept whole, and the last of those is
+//! the model of all later ones. So a record with a new field, word or type is always kept whole, wherever it stands.
 
-mod events;
-mod roles;
-mod signature;
-
-pub(super) use roles::Role;
-pub(super) use signature::{Classes, is_word};
+mod operations;
+mod retried;
 
 use super::EXAMPLES;
 use super::apply::{inside, inside_mut};
 use super::field::Name;
 use super::{Field, Record, Usage};
 use crate::clock::Typed;
-use crate::json::{Cell, Token};
-use crate::mapping::Mapping;
+use crate::format::ReadOptions;
+use crate::json::{Fault, Token};
 use crate::names::Member;
-use roles::OUTERMOST;
+use crate::record::RawRecord;
+use crate::templates::{self, Key, Leaf, Purpose, Role, Templates};
 use rustc_hash::FxHashSet;
-use signature::{Kind, Signer, Slot};
 use std::borrow::Cow;
 use std::fmt::Write;
-use std::ops::RangeBounds;
+use std::ops::{Range, RangeBounds};
 use std::sync::Arc;
 use tribunal_history::history::Datum;
 
@@ -39,24 +35,46 @@ const SHORT: usize = 32;
 /// A string is stored as its offset, followed by this many bits for its length.
 const LENGTH_BITS: u32 = 24;
 
+/// What is known about the records of one template.
+#[derive(Default, Debug)]
+pub(super) struct Class {
+    examples: usize,
+    /// The place of its model among the whole records.
+    model: Option<usize>,
+}
+
 /// The order of all records, and the data of those that are not kept whole.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Repeats {
     pub(super) entries: Vec<Entry>,
     /// One for each whole record.
     pub(super) models: Vec<Model>,
-    /// For each hole of each repeat: an integer, or a place in `strings`.
-    data: Vec<i64>,
-    strings: String,
-    /// The models were chosen for [`events`].
+    /// Copies with other models share it.
+    data: Arc<Data>,
+    /// The models were chosen for [`operations`].
     pub(super) is_paired: bool,
+}
+
+/// The data of repeats.
+#[derive(Clone, Default, Debug)]
+struct Data {
+    /// For each hole of each repeat: an integer, or a place in `strings`.
+    cells: Vec<i64>,
+    strings: String,
+}
+
+/// Repeats that are not added yet. Their lines count from 0.
+#[derive(Default)]
+pub(crate) struct Batch {
+    entries: Vec<Entry>,
+    data: Data,
 }
 
 /// A record, whole or repeated.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Entry {
     pub(crate) line: u64,
-    pub(super) offset: u64,
+    pub(crate) offset: u64,
     row: u32,
     /// Where its data begins, or [`Entry::WHOLE`].
     data: u32,
@@ -72,47 +90,72 @@ pub(super) struct Model {
 /// A field in which repeats differ from their model.
 #[derive(Clone, Debug)]
 pub(super) struct Hole {
-    pub(super) slot: Slot,
+    pub(super) role: Role,
+    kind: Kind,
+    /// The place of its cell, and whether it lies inside that.
+    cell: usize,
+    pub(super) is_nested: bool,
+    /// Where it stands in the text of the model, without quotes.
+    span: Range<usize>,
     /// The field of the model, as it was scanned. A nested one has its path as its name.
     pub(super) said: Field,
 }
 
+/// The variant of its [`Token`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Kind {
+    Int,
+    Text,
+    Raw,
+}
+
 impl Hole {
-    /// The hole that a record has in a slot. `None` if an object has that name twice.
-    fn new(row: &Record, slot: Slot, path: &str) -> Option<Self> {
-        let outer = &row.fields[slot.cell];
-        if slot.inner == OUTERMOST {
-            return Some(Self { slot, said: outer.clone() });
+    /// The hole that a record has in a leaf, which stands in its text after `from`. `None` if an object has that name twice.
+    fn new(row: &Record, leaf: &Leaf<'_>, from: usize) -> Option<Self> {
+        let outer = &row.fields[leaf.cell];
+        let said = if leaf.is_nested {
+            let value = inside(&outer.value, leaf.path.get(outer.name.len() + 1..))?;
+            Field::named(&leaf.path, value.clone(), outer.at)
+        } else {
+            outer.clone()
+        };
+        if leaf.token.datum().ok()? != said.value {
+            return None;
         }
 
-        let value = inside(&outer.value, path.get(outer.name.len() + 1..))?;
-        let is_own = slot.token(&row.text).datum().is_ok_and(|own| own == *value);
-        is_own.then(|| Self { slot, said: Field::named(path, value.clone(), outer.at) })
+        let (kind, spelling) = match leaf.token {
+            Token::Int(int) => (Kind::Int, Cow::Owned(int.to_string())),
+            Token::Text(text) => (Kind::Text, text.into()),
+            Token::Raw(raw) => (Kind::Raw, raw.into()),
+            _ => return None,
+        };
+        let span = if row.text.is_empty() { 0..0 } else { find(&row.text, &spelling, leaf.at, from.max(outer.at))? };
+        Some(Self { role: leaf.role, kind, cell: leaf.cell, is_nested: leaf.is_nested, span, said })
     }
 
     /// The same hole in a repeat that was restored.
     fn in_record(&self, row: &Record) -> Self {
-        let outer = &row.fields[self.slot.cell];
+        let outer = &row.fields[self.cell];
         let value = inside(&outer.value, self.path_within(&outer.name));
         let said = Field { value: value.cloned().unwrap_or(Datum::Null), at: outer.at, ..self.said.clone() };
-        Self { slot: self.slot, said }
-    }
-
-    pub(super) fn is_nested(&self) -> bool {
-        self.slot.inner != OUTERMOST
+        Self { said, span: self.span.clone(), ..*self }
     }
 
     /// Its path within a field of this name, if it is inside that field.
     pub(super) fn path_within(&self, name: &str) -> Option<&str> {
         self.said.name.strip_prefix(name)?.strip_prefix('.')
     }
+}
 
-    /// Puts the data of a repeat into the value of a field that is this hole, or has it inside.
-    pub(super) fn fill(&self, name: &str, value: &mut Datum, token: Token<'_>) {
-        if let Some(value) = inside_mut(value, self.path_within(name)) {
-            *value = token.datum().unwrap_or(Datum::Null);
-        }
-    }
+/// Where a value stands in a text: at the position that JSON would give it, or else at the first whole word after `from`.
+fn find(text: &str, value: &str, at: usize, from: usize) -> Option<Range<usize>> {
+    let is_inside_word = |beside: Option<char>| beside.is_some_and(char::is_alphanumeric);
+    let is_there = |&start: &usize| {
+        let rest = text.get(start..).and_then(|rest| rest.strip_prefix(value)).filter(|_| start >= from);
+        rest.is_some_and(|rest| !is_inside_word(rest.chars().next()) && !is_inside_word(text[..start].chars().next_back()))
+    };
+    let start = [at, at + 1].into_iter().chain(from..text.len()).find(is_there)?;
+    Some(start..start + value.len())
 }
 
 impl Entry {
@@ -129,55 +172,87 @@ impl Entry {
 }
 
 impl Usage {
+    /// Holds a record back, as a repeat if its class has a model.
+    #[inline]
+    pub(crate) fn hold(
+        &mut self,
+        raw: &RawRecord<'_>,
+        is_line_of_json: bool,
+        options: &ReadOptions,
+    ) -> Result<(), Fault> {
+        // A line of JSON comes here only if its layout is new.
+        if !is_line_of_json && self.hold_repeat(raw).is_some() {
+            return Ok(());
+        }
+        if self.rows.len() < SHORT || templates::is_off() {
+            return self.hold_whole(raw, options);
+        }
+
+        let purpose = if options.survey.is_some() { Purpose::Survey } else { Purpose::Inference };
+        let classes = self.classes.get_or_insert_with(|| Templates::new(purpose));
+        let Some((class, leaves)) = classes.enter(raw, options) else { return self.hold_whole(raw, options) };
+        class.examples += 1;
+
+        let mut whole = None;
+        if class.examples == EXAMPLES {
+            let record = self.layouts.record(raw, &options.mapping)?;
+            let holes = holes(&record, &leaves);
+            class.model = holes.is_some().then_some(self.rows.len());
+            whole = Some((record, holes.unwrap_or_default()));
+        }
+        if class.model.is_some() && is_line_of_json {
+            classes.add_layout(raw.text, &leaves);
+        }
+
+        match whole {
+            Some((record, holes)) => self.add_model(record, holes),
+            None if self.hold_repeat(raw).is_some() => {}
+            None => self.hold_whole(raw, options)?,
+        }
+        Ok(())
+    }
+
+    fn hold_whole(&mut self, raw: &RawRecord<'_>, options: &ReadOptions) -> Result<(), Fault> {
+        let record = self.layouts.record(raw, &options.mapping)?;
+        self.add(record);
+        Ok(())
+    }
+
     /// Adds a whole record.
     pub(super) fn add(&mut self, record: Record) {
-        let repeats = Arc::make_mut(&mut self.repeats);
-        let (line, offset, row) = (record.line, record.offset, self.rows.len() as u32);
+        self.add_model(record, Vec::new());
+    }
 
-        repeats.entries.push(Entry { line, offset, row, data: Entry::WHOLE });
-        repeats.models.push(Model::default());
+    fn add_model(&mut self, record: Record, holes: Vec<Hole>) {
+        let repeats = Arc::make_mut(&mut self.repeats);
+        let row = self.rows.len() as u32;
+
+        repeats.entries.push(Entry { line: record.line, offset: record.offset, row, data: Entry::WHOLE });
+        repeats.models.push(Model { holes, repeats: 0 });
         self.rows.push(record);
     }
 
-    /// Adds the record of these cells as an example of its class.
-    pub(crate) fn add_example(&mut self, record: Record, cells: &[Cell<'_>], mapping: &Mapping) {
-        let row = self.rows.len();
-        let is_model =
-            row >= SHORT && self.classes.count(&record.text, cells, mapping, row) == Some(EXAMPLES);
-        self.add(record);
-
-        if is_model {
-            match self.holes_of(row) {
-                Some(holes) => Arc::make_mut(&mut self.repeats).models[row].holes = holes,
-                None => self.classes.forget_model(),
-            }
-        }
-    }
-
-    /// Those of the record that was classified last. `None` unless each has a name of its own.
-    fn holes_of(&self, row: usize) -> Option<Vec<Hole>> {
-        let hole = |slot: &Slot| Hole::new(&self.rows[row], *slot, self.classes.path(slot));
-        let holes = self.classes.slots().iter().map(hole).collect::<Option<Vec<_>>>()?;
-
-        let names = FxHashSet::from_iter(holes.iter().map(|hole| &*hole.said.name));
-        (names.len() == holes.len()).then_some(())?;
-        Some(holes)
-    }
-
-    /// Adds the record of these cells if its class has a model.
     #[inline]
-    pub(crate) fn add_repeat(
-        &mut self,
-        (line, offset): (u64, u64),
-        text: &str,
-        cells: &[Cell<'_>],
-    ) -> Option<()> {
-        let mut signer = std::mem::take(&mut self.classes.signer);
-        let repeats = Arc::make_mut(&mut self.repeats);
-        let row = repeats.push((line, offset), (&self.classes, &mut signer), text, cells);
-        self.classes.signer = signer;
-        repeats.models[row?].repeats += 1;
-        Some(())
+    fn hold_repeat(&mut self, raw: &RawRecord<'_>) -> Option<()> {
+        let mut key = std::mem::take(&mut self.key).recycle();
+        let class = self.classes.as_ref().and_then(|classes| classes.find(raw, &mut key));
+
+        let held = class.and_then(|class| class.model).and_then(|model| {
+            let repeats = Arc::make_mut(&mut self.repeats);
+            let data = Arc::make_mut(&mut repeats.data).push(&key.data)?;
+            repeats.entries.push(Entry { line: raw.line, offset: raw.offset, row: model as u32, data });
+            repeats.models[model].repeats += 1;
+            Some(())
+        });
+        self.key = key.recycle();
+        held
+    }
+
+    /// The length of the line of JSON at the start of `bytes`, and the place of its model. `key` gets its data.
+    #[inline(always)]
+    pub(crate) fn model_of_line<'a>(&self, bytes: &'a [u8], key: &mut Key<'a>) -> Option<(usize, usize)> {
+        let (length, class) = self.classes.as_ref()?.find_line(bytes, key)?;
+        Some((length, class.model?))
     }
 
     /// The line of the last record that is kept whole.
@@ -185,72 +260,72 @@ impl Usage {
         self.rows.last().map_or(0, |row| row.line)
     }
 
-    /// An empty batch, in which another thread can collect repeats.
-    pub(crate) fn batch(&self) -> Batch<'_> {
-        Batch { classes: &self.classes, signer: self.classes.signer.clone(), repeats: Repeats::default() }
-    }
-
     /// Adds the repeats of a batch, whose lines count from `line`. `None` if there is no room for them.
-    pub(crate) fn add_batch(&mut self, mut batch: Repeats, line: u64) -> Option<()> {
+    pub(crate) fn add_batch(&mut self, mut batch: Batch, line: u64) -> Option<()> {
         let repeats = Arc::make_mut(&mut self.repeats);
-        u32::try_from(repeats.data.len() + batch.data.len() + 1).ok()?;
-        let (data, strings) = (repeats.data.len() as u32, (repeats.strings.len() as i64) << LENGTH_BITS);
+        let data = Arc::make_mut(&mut repeats.data);
+        u32::try_from(data.cells.len() + batch.data.cells.len() + 1).ok()?;
+        let first_cell = data.cells.len() as u32;
+        let first_string = (data.strings.len() as i64) << LENGTH_BITS;
 
         for entry in &mut batch.entries {
             let model = &mut repeats.models[entry.row()];
             model.repeats += 1;
-            let own = batch.data[entry.data as usize..].iter_mut().zip(&model.holes);
-            own.filter(|(_, hole)| !matches!(hole.slot.kind, Kind::Int))
-                .for_each(|(stored, _)| *stored += strings);
-            (entry.line, entry.data) = (entry.line + line, entry.data + data);
+            for (stored, hole) in batch.data.cells[entry.data as usize..].iter_mut().zip(&model.holes) {
+                *stored += if hole.kind == Kind::Int { 0 } else { first_string };
+            }
+            entry.line += line;
+            entry.data += first_cell;
         }
         repeats.entries.append(&mut batch.entries);
-        repeats.data.append(&mut batch.data);
-        repeats.strings.push_str(&batch.strings);
+        data.cells.append(&mut batch.data.cells);
+        data.strings.push_str(&batch.data.strings);
         Some(())
     }
 }
 
-/// Repeats of known models that are not added yet.
-pub(crate) struct Batch<'a> {
-    classes: &'a Classes,
-    signer: Signer,
-    pub(crate) repeats: Repeats,
+/// The holes of a record. `None` unless each has a name of its own, and they stand in the order of the text.
+fn holes(row: &Record, leaves: &[Leaf<'_>]) -> Option<Vec<Hole>> {
+    let mut holes: Vec<Hole> = Vec::new();
+    for leaf in leaves.iter().filter(|leaf| leaf.sort.is_some()) {
+        holes.push(Hole::new(row, leaf, holes.last().map_or(0, |last| last.span.end))?);
+    }
+
+    let names = FxHashSet::from_iter(holes.iter().map(|hole| &*hole.said.name));
+    let is_in_order = row.text.is_empty() || row.fields.is_sorted_by_key(|field| field.at);
+    (names.len() == holes.len() && is_in_order).then_some(holes)
 }
 
-impl Batch<'_> {
-    /// Like [`Usage::add_repeat`].
+impl Batch {
+    /// Adds a repeat of the model at this place. `None` if there is no room for it.
     #[inline]
-    pub(crate) fn add(&mut self, place: (u64, u64), text: &str, cells: &[Cell<'_>]) -> Option<()> {
-        self.repeats.push(place, (self.classes, &mut self.signer), text, cells).map(drop)
+    pub(crate) fn push(&mut self, line: u64, offset: u64, model: usize, data: &[Token<'_>]) -> Option<()> {
+        let data = self.data.push(data)?;
+        self.entries.push(Entry { line, offset, row: model as u32, data });
+        Some(())
+    }
+}
+
+impl Data {
+    /// Adds the data of a repeat, and returns where it begins.
+    #[inline]
+    fn push(&mut self, data: &[Token<'_>]) -> Option<u32> {
+        let first = u32::try_from(self.cells.len()).ok().filter(|&first| first != Entry::WHOLE)?;
+        for token in data {
+            match *token {
+                Token::Int(int) => self.cells.push(int),
+                Token::Text(text) | Token::Raw(text) if text.len() < 1 << LENGTH_BITS => {
+                    self.cells.push((self.strings.len() as i64) << LENGTH_BITS | text.len() as i64);
+                    self.strings.push_str(text);
+                }
+                _ => return None,
+            }
+        }
+        Some(first)
     }
 }
 
 impl Repeats {
-    /// Adds a record if its class has a model, and returns the row of that.
-    #[inline]
-    fn push(
-        &mut self,
-        (line, offset): (u64, u64),
-        (classes, signer): (&Classes, &mut Signer),
-        text: &str,
-        cells: &[Cell<'_>],
-    ) -> Option<usize> {
-        let row = classes.model(signer, text, cells).filter(|_| text.len() < 1 << LENGTH_BITS)?;
-        let data = u32::try_from(self.data.len()).ok().filter(|&data| data != Entry::WHOLE)?;
-
-        self.entries.push(Entry { line, offset, row: row as u32, data });
-        for &Slot { kind, start, end, int, .. } in signer.slots() {
-            if let Kind::Int = kind {
-                self.data.push(int);
-            } else {
-                self.data.push((self.strings.len() as i64) << LENGTH_BITS | (end - start) as i64);
-                self.strings.push_str(&text[start..end]);
-            }
-        }
-        Some(row)
-    }
-
     /// How many records are not kept whole.
     pub(super) fn count(&self) -> usize {
         self.entries.len() - self.models.len()
@@ -259,13 +334,14 @@ impl Repeats {
     /// What a repeat has in a hole of its model.
     #[inline]
     pub(super) fn token(&self, repeat: &Entry, hole: usize) -> Token<'_> {
-        let stored = self.data[repeat.data as usize + hole];
+        let stored = self.data.cells[repeat.data as usize + hole];
         let string = || {
-            let (start, length) = (stored >> LENGTH_BITS, stored & ((1 << LENGTH_BITS) - 1));
-            &self.strings[start as usize..(start + length) as usize]
+            let start = (stored >> LENGTH_BITS) as usize;
+            let length = (stored & ((1 << LENGTH_BITS) - 1)) as usize;
+            &self.data.strings[start..start + length]
         };
 
-        match self.models[repeat.row()].holes[hole].slot.kind {
+        match self.models[repeat.row()].holes[hole].kind {
             Kind::Int => Token::Int(stored),
             Kind::Text => Token::Text(string()),
             Kind::Raw => Token::Raw(string()),
@@ -275,7 +351,7 @@ impl Repeats {
     /// The same, as a time.
     #[inline]
     pub(super) fn time(&self, repeat: &Entry, hole: usize) -> Option<Typed> {
-        signature::time(self.token(repeat, hole))
+        templates::time(self.token(repeat, hole))
     }
 
     /// The value of a standard field in any record. `rows` are the whole ones.
@@ -293,17 +369,24 @@ impl Repeats {
         }
     }
 
-    /// The value that any record passes or returns, also if an object has it among other arguments.
-    pub(super) fn argument<'r>(&self, rows: &'r [Record], entry: &Entry) -> Option<Cow<'r, Datum>> {
-        let said = rows[entry.row()].field(Member::Value)?;
-        let Datum::Map(fields) = &said.value else { return self.get(rows, entry, Member::Value) };
-        let (name, value) = fields.iter().find(|field| Member::called(&field.0) == Some(Member::Value))?;
-
-        let mut holes = self.models[entry.row()].holes.iter();
-        match holes.position(|hole| hole.path_within(&said.name) == Some(name)) {
-            Some(hole) if entry.is_repeat() => self.token(entry, hole).datum().ok().map(Cow::Owned),
-            _ => Some(Cow::Borrowed(value)),
+    /// Leaves out the whole records that are not `kept`, and their repeats. Returns which of all records are left.
+    pub(super) fn retain(&mut self, kept: &[bool]) -> Vec<bool> {
+        let mut count = 0;
+        let mut new_places = Vec::with_capacity(kept.len());
+        for &is_kept in kept {
+            new_places.push(count);
+            count += u32::from(is_kept);
         }
+
+        let left = self.entries.iter().map(|entry| kept[entry.row()]).collect();
+        self.entries.retain_mut(|entry| {
+            let row = entry.row();
+            entry.row = new_places[row];
+            kept[row]
+        });
+        let mut kept = kept.iter();
+        self.models.retain(|_| kept.next() == Some(&true));
+        left
     }
 
     /// The hole that a whole record has for the field of this name.
@@ -327,7 +410,8 @@ impl Repeats {
     }
 
     fn fill(&self, model: &Record, repeat: &Entry) -> Record {
-        let (mut text, mut copied) = (String::with_capacity(2 * model.text.len()), 0);
+        let mut text = String::with_capacity(2 * model.text.len());
+        let mut copied = 0;
         let mut holes = self.models[repeat.row()].holes.iter().enumerate().peekable();
 
         // A result is often added later.
@@ -335,18 +419,23 @@ impl Repeats {
         fields.extend_from_slice(&model.fields);
 
         for (cell, said) in fields.iter_mut().enumerate() {
-            said.at = said.at + text.len() - copied;
-            while let Some((number, hole)) = holes.next_if(|hole| hole.1.slot.cell == cell) {
+            said.at = (said.at + text.len()).saturating_sub(copied);
+            while let Some((number, hole)) = holes.next_if(|hole| hole.1.cell == cell) {
                 let token = self.token(repeat, number);
-                hole.fill(&said.name, &mut said.value, token);
+                if let Some(value) = inside_mut(&mut said.value, hole.path_within(&said.name)) {
+                    *value = token.datum().unwrap_or(Datum::Null);
+                }
+                if model.text.is_empty() {
+                    continue;
+                }
 
-                text.push_str(&model.text[copied..hole.slot.start]);
+                text.push_str(&model.text[copied..hole.span.start]);
                 match token {
                     Token::Text(string) | Token::Raw(string) => text.push_str(string),
                     Token::Int(int) => _ = write!(text, "{int}"),
                     _ => {}
                 }
-                copied = hole.slot.end;
+                copied = hole.span.end;
             }
         }
 

@@ -4,6 +4,7 @@ use super::field::{Field, Layouts};
 use super::{Op, Record, apply, pairs};
 use crate::error::{Cause, ErrorKind, FormatError};
 use crate::json::object;
+use crate::language::count;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use tribunal_history::history::{Datum, Function};
@@ -100,6 +101,11 @@ pub(super) fn dropped(rows: &mut Vec<Record>) -> Vec<Record> {
         rows[answer].fate = fate;
     }
     rows.extract_if(.., |row| row.is_dropped()).collect()
+}
+
+/// `None` if no record was dropped.
+pub(crate) fn note_on_dropped(records: u64) -> Option<String> {
+    (records > 0).then(|| format!("the mapping drops {}", count(records, "record")))
 }
 
 /// Keeps the operations that rules give this data type; with `None`, those that have none.

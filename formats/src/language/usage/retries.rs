@@ -274,7 +274,9 @@ fn merge(rows: &mut [Record], attempts: &[Try], retries: &mut Retries) -> Op {
     // The successful call takes the place of the first one, because its result may have changed its function.
     rows.swap(first.op.call, success.op.call);
     let call = &mut rows[first.op.call];
-    (call.line, call.offset) = (begun.line, begun.offset);
+    call.line = begun.line;
+    call.offset = begun.offset;
+    call.place = begun.place;
     for member in [Member::Start, Member::Time, Member::Index] {
         begun.get(member).into_iter().for_each(|time| call.set(member, time.clone()));
     }

@@ -12,16 +12,16 @@
 //!
 //! In the last two cases, and after an error, the repeats are restored and inference begins again. A new step must fit this table.
 
-use super::apply::inside;
 use super::field::Layouts;
-use super::repeats::{Entry, Hole, Repeats, Role, is_word};
+use super::repeats::{Entry, Hole, Repeats};
 use super::times::Interval;
 use super::{Field, Op, Record, Usage, named, statements, variants};
 use crate::format::Format;
 use crate::json::Token;
-use crate::mapping::{Mapping, Meaning, TXN, is_within, last_part};
+use crate::mapping::{Mapping, Meaning, REQUEST, TXN, is_within, last_part};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
+use crate::templates::{Role, Shape, is_word};
 use crate::words;
 use rustc_hash::FxHashSet;
 use std::sync::Arc;
@@ -33,17 +33,8 @@ pub(crate) struct Sample {
     repeats: Arc<Repeats>,
     /// Those of all records, if times were converted.
     intervals: Vec<Interval>,
-    /// For each field of each model in its standard form: where its repeats have theirs, if that differs.
-    origins: Vec<Vec<Option<Origin>>>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Origin {
-    Hole(usize),
-    /// The field is an unused object with holes in it.
-    Inside,
-    Start,
-    End,
+    /// One for each field of each model in its standard form.
+    shapes: Vec<Vec<Shape>>,
 }
 
 impl Sample {
@@ -56,15 +47,16 @@ impl Sample {
     ) -> Option<Self> {
         // The times of events are not converted here.
         let has_events = rows.iter().any(|row| row.get(Member::Type).is_some());
-        (rows.len() == repeats.models.len() && (!has_events || repeats.is_paired && intervals.is_empty()))
-            .then_some(())?;
+        if rows.len() != repeats.models.len() || (has_events && !(repeats.is_paired && intervals.is_empty())) {
+            return None;
+        }
 
-        let origins = rows.iter().zip(&repeats.models).map(|(row, model)| match model.repeats {
+        let shapes = rows.iter().zip(&repeats.models).map(|(row, model)| match model.repeats {
             0 => Some(Vec::new()),
-            _ => origins(row, &model.holes, !intervals.is_empty(), mapping),
+            _ => StandardModel { row, holes: &model.holes, is_converted: !intervals.is_empty(), mapping }.shapes(),
         });
-        let origins = origins.collect::<Option<_>>()?;
-        Some(Self { repeats, intervals, origins })
+        let shapes = shapes.collect::<Option<_>>()?;
+        Some(Self { repeats, intervals, shapes })
     }
 
     /// All records, in their order.
@@ -73,62 +65,34 @@ impl Sample {
     }
 
     /// One for each field of a whole record, or none if it has no repeats.
-    pub(crate) fn origins(&self, row: usize) -> &[Option<Origin>] {
-        &self.origins[row]
+    pub(crate) fn shapes(&self, row: usize) -> &[Shape] {
+        &self.shapes[row]
     }
 
-    /// A value of the repeat with this place among all records. An object has no token.
+    /// Finds the data of the repeat with this place among all records: that in its holes, and then its converted start and end.
     #[inline]
-    pub(crate) fn token(&self, at: usize, origin: Origin) -> Token<'_> {
-        match origin {
-            Origin::Inside => Token::Absent,
-            Origin::Hole(hole) => self.repeats.token(&self.entries()[at], hole),
-            Origin::Start => Token::Int(self.intervals[at].start),
-            Origin::End => Token::Int(self.intervals[at].end),
-        }
-    }
-
-    /// What that repeat has in a field of its model.
-    pub(crate) fn value(&self, at: usize, name: &str, of_model: &Datum, origin: Option<Origin>) -> Datum {
-        match origin {
-            None => of_model.clone(),
-            Some(Origin::Inside) => self.object(at, name, of_model.clone()),
-            Some(origin) => self.token(at, origin).datum().unwrap_or(Datum::Null),
-        }
-    }
-
-    fn object(&self, at: usize, name: &str, mut object: Datum) -> Datum {
-        let holes = self.repeats.models[self.entries()[at].row()].holes.iter().enumerate();
-        for (number, hole) in holes.filter(|(_, hole)| hole.path_within(name).is_some()) {
-            hole.fill(name, &mut object, self.token(at, Origin::Hole(number)));
-        }
-        object
-    }
-
-    /// Gives a copy of a model the data of a repeat. Its text stays that of the model, so its errors must not be shown.
-    pub(crate) fn fill(&self, at: usize, copy: &mut Record) {
+    pub(crate) fn data<'a>(&'a self, at: usize, data: &mut Vec<Token<'a>>) {
         let entry = &self.entries()[at];
-        (copy.line, copy.offset) = (entry.line, entry.offset);
-
-        for (said, &origin) in copy.fields.iter_mut().zip(self.origins(entry.row())) {
-            if origin.is_some() {
-                said.value = self.value(at, &said.name, &said.value, origin);
-            }
+        data.clear();
+        data.extend((0..self.repeats.models[entry.row()].holes.len()).map(|hole| self.repeats.token(entry, hole)));
+        if let Some(interval) = self.intervals.get(at) {
+            data.extend([Token::Int(interval.start), Token::Int(interval.end)]);
         }
     }
 }
 
 /// The whole records with their weights, and the others. `None` if it is already clear that all are needed, or little would be saved.
 pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, Arc<Repeats>)> {
-    let (Usage { rows, repeats, .. }, mapping) = (usage, &source.options.mapping);
-    (repeats.count() > rows.len() && fits_options(source)).then_some(())?;
+    let Usage { rows, repeats, .. } = usage;
+    let mapping = &source.options.mapping;
+    if repeats.count() <= rows.len() || !fits_options(source) {
+        return None;
+    }
 
-    let (mut rows, repeats) = if rows.iter().any(|row| row.event().is_some()) {
-        // A mapping may pair events in another way.
-        (!mapping.rewrites() && !mapping.overlap).then_some(())?;
-        repeats.by_operations(rows).map(|(rows, repeats)| (rows, Arc::new(repeats)))?
-    } else {
-        (rows.clone(), Arc::clone(repeats))
+    let regrouped = repeats.by_operations(rows, source.options)?;
+    let (mut rows, repeats) = match regrouped {
+        Some((rows, repeats)) => (rows, Arc::new(repeats)),
+        None => (rows.clone(), Arc::clone(repeats)),
     };
 
     let mut layouts = Layouts::default();
@@ -136,19 +100,20 @@ pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, A
     variants::flatten(&mut rows, mapping, &mut layouts);
     fits_fields(&rows, mapping).then_some(())?;
 
-    for (row, model) in rows.iter_mut().zip(&repeats.models) {
+    for (place, (row, model)) in (0..).zip(rows.iter_mut().zip(&repeats.models)) {
+        row.place = place;
         row.weight += model.repeats;
     }
     Some((rows, repeats))
 }
 
-/// Whether the format and the options neither join nor split records, and name no data type of the user's.
+/// Whether the format and the options neither split records nor join statements, and name no data type of the user's.
 fn fits_options(source: &Source<'_>) -> bool {
     let options = source.options;
-    matches!(source.format, Format::Native | Format::Table)
-        && !options.mapping.needs_all_records()
-        && !options.mapping.moves_fields()
-        && options.keyed != Some(true)
+    matches!(source.format, Format::Native | Format::Table | Format::JepsenEdn | Format::JepsenJson)
+        && !options.mapping.splits_records()
+        && !options.mapping.has_statements()
+        && options.mapping.zeros != Some(true)
         && options.types.is_empty()
         && !options.takes_any_call()
 }
@@ -158,6 +123,7 @@ fn fits_options(source: &Source<'_>) -> bool {
 fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
     let fields = rows.iter().flat_map(|row| &row.fields);
     let mut names: FxHashSet<&str> = fields.map(|said| &*said.name).collect();
+    names.retain(|name| !mapping.ignores(name) || mapping.places().any(|place| place.paths.iter().any(|path| is_within(path, name))));
     // A nested field gets the name of its role.
     names.extend(
         mapping
@@ -165,8 +131,10 @@ fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
             .filter(|place| place.paths.iter().any(|path| path.contains('.')))
             .map(|place| &*place.role),
     );
-    let has_key = |row: &Record| row.function().is_some() && row.get(Member::Key).is_some();
-    let has_keys = !mapping.rewrites() && rows.iter().any(has_key);
+    let is_key = |said: &Field| mapping.member_of(&said.name) == Some(Member::Key) && !mapping.ignores(&said.name);
+    let has_keys = rows.iter().any(|row| {
+        row.fields.iter().any(|said| mapping.member_of(&said.name) == Some(Member::F)) && row.fields.iter().any(is_key)
+    });
 
     names.into_iter().all(|name| match mapping.member_of(name) {
         Some(Member::Clock | Member::Version | Member::Until) => false,
@@ -241,66 +209,85 @@ fn has_only_words(value: &Datum) -> bool {
     }
 }
 
-/// Finds the holes of a model in its standard form. `None` unless each is unchanged, or was dropped whatever it held.
-fn origins(
-    row: &Record,
-    holes: &[Hole],
+/// A model after all steps, and the holes that it had before them.
+struct StandardModel<'a> {
+    row: &'a Record,
+    holes: &'a [Hole],
     is_converted: bool,
-    mapping: &Mapping,
-) -> Option<Vec<Option<Origin>>> {
-    let origin = |said: &Field| match (said.member, &said.value) {
-        (Some(Member::Start), Datum::Int(_)) if is_converted => Some(Origin::Start),
-        (Some(Member::End), Datum::Int(_)) if is_converted => Some(Origin::End),
-        (None, Datum::Map(_)) => holes.iter().any(|hole| is_inside(hole, said)).then_some(Origin::Inside),
-        _ => holes.iter().position(|hole| has_become(hole, said)).map(Origin::Hole),
-    };
-    let origins: Vec<_> = row.fields.iter().map(origin).collect();
+    mapping: &'a Mapping,
+}
 
-    let is_dropped = |hole: &Hole| {
-        let rest = row.fields.iter().find(|said| said.name == hole.said.name);
-        let is_ignored = rest.is_none() && mapping.ignores(&hole.said.name);
-        let mut placed = mapping.places().flat_map(|place| &place.paths);
-        match hole.slot.role {
-            _ if hole.is_nested() && !placed.any(|path| is_within(&hole.said.name, path)) => {
-                rest.is_none() && mapping.ignore.iter().any(|path| is_within(&hole.said.name, path))
+impl StandardModel<'_> {
+    /// The shapes of its fields. `None` unless each hole is unchanged, or was dropped whatever it held.
+    fn shapes(&self) -> Option<Vec<Shape>> {
+        let shape = |field: &Field| Shape::of(&field.value, &|path, part| self.find(field, path, part).map(Shape::Data));
+        let shapes = Vec::from_iter(self.row.fields.iter().map(shape));
+
+        let found = Vec::from_iter(shapes.iter().flat_map(Shape::places));
+        let is_known = |(place, hole)| found.contains(&place) || self.is_dropped(hole, &shapes);
+        self.holes.iter().enumerate().all(is_known).then_some(shapes)
+    }
+
+    /// The place among the data of the part of a field at this path.
+    fn find(&self, field: &Field, path: &str, part: &Datum) -> Option<usize> {
+        let mut equal = (0..self.holes.len()).filter(|&place| self.holes[place].said.value == *part);
+        let with = |fits: &dyn Fn(&Hole) -> bool| equal.clone().find(|&place| fits(&self.holes[place]));
+
+        match (field.member, path, part) {
+            (Some(Member::Start), "", Datum::Int(_)) if self.is_converted => Some(self.holes.len()),
+            (Some(Member::End), "", Datum::Int(_)) if self.is_converted => Some(self.holes.len() + 1),
+            (Some(member @ (Member::Key | Member::Value)), ..) if self.mapping.keyed == Some(true) => {
+                let pair = &self.row.field(Member::Value)?.name;
+                let item = format!("{}.{}{path}", &**pair, u8::from(member == Member::Value));
+                with(&|hole| *hole.said.name == item)
             }
-            Role::Time if is_converted => rest.is_none_or(|said| origin(said).is_some()),
-            _ if hole.is_nested() => false,
-            Role::Value(Member::Value | Member::Result) => {
+            (_, "", _) => with(&|hole| has_become(hole, field)),
+            (None | Some(Member::Value), ..) => {
+                let full = format!("{}{path}", &*field.name);
+                // The fields of a variant keep only their own names.
+                let is_of_variant = |name: &str| name.strip_suffix(&full).is_some_and(|outer| outer.ends_with('.'));
+                with(&|hole| *hole.said.name == full || (field.member.is_some() && is_of_variant(&hole.said.name)))
+            }
+            // A name of several fields has lost their paths, so only its values show which is which.
+            (Some(member), ..) => {
+                let is_part = |&place: &usize| self.holes[place].role == Role::Name(member);
+                equal.find(is_part).filter(|_| equal.find(is_part).is_none())
+            }
+        }
+    }
+
+    fn is_dropped(&self, hole: &Hole, shapes: &[Shape]) -> bool {
+        let Self { row, mapping, .. } = self;
+        let name = &hole.said.name;
+        let rest = row.fields.iter().position(|field| field.name == *name);
+        let mut places = mapping.places().filter(|place| place.paths.iter().any(|path| is_within(name, path)));
+
+        match (places.next(), hole.role) {
+            (Some(place), _) if *place.role == *REQUEST => rest.is_none(),
+            (None, _) if hole.is_nested => rest.is_none() && mapping.ignore.iter().any(|path| is_within(name, path)),
+            (_, Role::Time) if self.is_converted => rest.is_none_or(|at| matches!(shapes[at], Shape::Data(_))),
+            _ if hole.is_nested => false,
+            (_, Role::Value(Member::Value | Member::Result)) => {
                 matches!(row.meaning, Some(Meaning::None | Meaning::Ignored))
                     && super::zeros::reads(row)
                     && row.some(Member::Value).is_none()
-                    && rest.is_none_or(|said| said.value == Datum::Null)
+                    && rest.is_none_or(|at| row.fields[at].value == Datum::Null)
             }
-            _ => is_ignored,
+            _ => rest.is_none() && mapping.ignores(name),
         }
-    };
-    let is_known = |(at, hole)| {
-        origins.contains(&Some(Origin::Hole(at)))
-            || row.fields.iter().any(|said| is_inside(hole, said))
-            || is_dropped(hole)
-    };
-    holes.iter().enumerate().all(is_known).then_some(origins)
+    }
 }
 
-/// Whether an unused object still has the data of a hole.
-fn is_inside(hole: &Hole, said: &Field) -> bool {
-    let path = hole.path_within(&said.name);
-    said.member.is_none() && path.is_some() && inside(&said.value, path) == Some(&hole.said.value)
-}
-
-/// Whether a field of the standard form has the data of a hole, in the role for which it was taken.
-fn has_become(hole: &Hole, said: &Field) -> bool {
+/// Whether a field of the standard form has the place of a hole, in the role for which that was taken.
+fn has_become(hole: &Hole, field: &Field) -> bool {
     use Member::{End, Start, StartTs, Time};
     // The fields of a variant keep only their own names.
-    let is_named =
-        said.name == hole.said.name || hole.is_nested() && *said.name == *last_part(&hole.said.name);
+    let is_named = field.name == hole.said.name || (hole.is_nested && *field.name == *last_part(&hole.said.name));
 
-    said.value == hole.said.value
-        && match hole.slot.role {
-            Role::Value(Member::Result) if said.member == Some(Member::Value) => true,
-            Role::Name(member) | Role::Value(member) => is_named && said.member == Some(member),
-            Role::Time => is_named && matches!(said.member, None | Some(Start | End | Time | StartTs)),
-            Role::Unused | Role::Word => is_named && said.member.is_none(),
-        }
+    match hole.role {
+        Role::Value(Member::Result) if field.member == Some(Member::Value) => true,
+        Role::Name(member) | Role::Value(member) => is_named && field.member == Some(member),
+        Role::Time => is_named && matches!(field.member, None | Some(Start | End | Time | StartTs)),
+        Role::Unused | Role::Ignored | Role::Word => is_named && field.member.is_none(),
+    }
 }

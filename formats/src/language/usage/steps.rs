@@ -110,8 +110,7 @@ impl Interpretation {
     pub(super) fn sample(&mut self) -> Option<Sample> {
         let is_plain = self.kind.is_none()
             && !self.has_statements
-            && self.meanings.mapping().zeros != Some(true)
-            && self.meanings.mapping().keyed != Some(true);
+            && self.meanings.mapping().zeros != Some(true);
         (self.is_sample && is_plain).then_some(())?;
         Sample::new(
             Arc::clone(&self.repeats),
@@ -119,6 +118,21 @@ impl Interpretation {
             &self.rows,
             self.meanings.mapping(),
         )
+    }
+
+    /// Leaves out the repeats of the models that a step has left out.
+    fn follow_rows(&mut self) {
+        self.is_sample &= self.rows.is_sorted_by(|one, next| one.place < next.place);
+        if !self.is_sample {
+            self.repeats = Arc::default();
+        } else if self.rows.len() < self.repeats.models.len() {
+            let mut kept = vec![false; self.repeats.models.len()];
+            for (place, row) in (0..).zip(&mut self.rows) {
+                kept[std::mem::replace(&mut row.place, place) as usize] = true;
+            }
+            let mut left = Arc::make_mut(&mut self.repeats).retain(&kept).into_iter();
+            self.intervals.retain(|_| left.next() == Some(true));
+        }
     }
 
     pub(super) fn standardize(
@@ -141,6 +155,7 @@ impl Interpretation {
         let of_call = |error| FormatError { file: source.name.into(), ..error };
 
         self.apply_given(source, header)?;
+        self.follow_rows();
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
         self.infer_fields(&arguments, source);
@@ -222,6 +237,9 @@ impl Interpretation {
     fn join_retries(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
         retries::note_arguments(&mut self.rows, source.options.definition(self.kind.as_deref()));
         self.retries = retries::join(&mut self.rows, source)?;
+        // Any event may then need another lane.
+        self.is_sample &= !(self.retries.overlap && self.rows.iter().any(|row| row.event().is_some()));
+        self.follow_rows();
 
         if self.retries.count > 0 {
             self.notes

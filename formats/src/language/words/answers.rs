@@ -4,7 +4,7 @@ use tribunal_history::history::Datum;
 
 /// What a word or a number says instead of an answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::language) enum Tells {
+pub(crate) enum Tells {
     Done,
     /// There was nothing.
     Nothing,
@@ -138,7 +138,7 @@ const ERRORS: &[&str] = &["error", "err", "exception", "reason", "cause", "error
 pub(in crate::language) const CODES: &[&str] = &["statuscode", "httpstatus", "code", "rc"];
 
 /// What a text says, without the names that programming languages put around it: `java.util.NoSuchElementException`.
-pub(in crate::language) fn tells(text: &str) -> Option<Tells> {
+pub(crate) fn tells(text: &str) -> Option<Tells> {
     // Most strings are ids, and no word has a digit.
     if text.bytes().any(|byte| byte.is_ascii_digit()) && !text.contains([':', '(', '\n', '.', '/']) {
         return None;
@@ -181,7 +181,7 @@ pub(in crate::language) fn as_result(word: &Datum, has_header: bool) -> Option<T
 }
 
 /// What the status of an HTTP request says.
-pub(in crate::language) fn status(code: i64) -> Option<Tells> {
+pub(crate) fn status(code: i64) -> Option<Tells> {
     Some(match code {
         200..=299 => Tells::Done,
         404 | 410 => Tells::Nothing,
@@ -237,7 +237,7 @@ pub(crate) fn may_be_error(name: &str, value: &Datum) -> bool {
 }
 
 /// Whether a part of a text says that something went wrong.
-pub(in crate::language) fn mentions_error(text: &str) -> bool {
+pub(crate) fn mentions_error(text: &str) -> bool {
     // Most strings are ids, and each of these words has an n or an o.
     if text.len() <= 6 || !text.bytes().any(|byte| matches!(byte, b'n' | b'o' | b'N' | b'O')) {
         return false;
@@ -304,7 +304,7 @@ pub(crate) fn is_unexplained_status(value: &Datum) -> bool {
 }
 
 /// The yes or no that a value is.
-pub(in crate::language) fn yes_or_no(value: &Datum) -> Option<bool> {
+pub(crate) fn yes_or_no(value: &Datum) -> Option<bool> {
     match value {
         Datum::Bool(yes) => Some(*yes),
         Datum::Int(1) => Some(true),

@@ -6,7 +6,7 @@ use tribunal_history::history::Function;
 
 /// The meaning of a name that is not a member's name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::language) enum Word {
+pub(crate) enum Word {
     /// A time, and how many nanoseconds its unit has, if the name says so.
     Clock(Member, Option<i64>),
     /// A duration.
@@ -164,7 +164,7 @@ pub(crate) fn is_of_removal(name: &str) -> bool {
 }
 
 /// The meaning of a name that is not a member's name.
-pub(in crate::language) fn word(name: &str) -> Option<Word> {
+pub(crate) fn word(name: &str) -> Option<Word> {
     let words = words(name);
     let joined = words.concat();
     let is = |list: &[&str]| list.contains(&&*joined);

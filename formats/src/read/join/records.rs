@@ -8,6 +8,7 @@ use crate::json::object::members;
 use crate::json::{Cell, Fault, Token, python};
 use crate::names::Member;
 use crate::notes::Notes;
+use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
 use crate::{detect, objects, table};
 use std::collections::BTreeMap;
@@ -216,7 +217,8 @@ impl File<'_, '_> {
 }
 
 impl table::Body for File<'_, '_> {
-    fn row(&mut self, line: u64, _: u64, _: &str, cells: &[Cell<'_>]) -> bool {
+    fn row(&mut self, record: &RawRecord<'_>) -> bool {
+        let RawRecord { line, cells, .. } = *record;
         let mut object = String::new();
         for cell in cells {
             let value = match cell.value {

@@ -81,7 +81,7 @@ impl Draft<'_> {
             .try_for_each(|(name, at)| self.left_over(row, op, name, &|| event.value_at(at, format), found))
     }
 
-    /// Counts the yes of an update, unless the history stores it. The fast path of mapped lines could not count theirs.
+    /// Counts the yes of an update, unless the history stores it, or a rule may have added it.
     pub(in crate::history::native) fn count_yes(&mut self, op: OpId) {
         let function = self.builder.function(op);
         if self.builder.answer(op).is_none()
@@ -174,24 +174,6 @@ impl Draft<'_> {
         found: &Found,
     ) -> Result<(), FormatError> {
         self.left_over(row, op, row.name(field, found), &|| row.datum(field), found)
-    }
-
-    /// Accounts for a cell of the row that was just appended on the fast path.
-    pub(in crate::history::native) fn left_cell(&mut self, line: u64, name: &str, value: Token<'_>) {
-        let op = OpId::from_index(self.builder.len() - 1);
-        let (function, succeeded) =
-            (self.builder.function(op).name(), self.builder.outcome(op) == Outcome::Ok);
-        let record = Site {
-            op,
-            function,
-            line,
-            is_call: false,
-            succeeded,
-            has_until: false,
-            has_value: true,
-            is_followed: false,
-        };
-        self.left_field(record, name, &|| value.datum().unwrap_or(Datum::Null));
     }
 
     /// Accounts for a field of a record that was just appended on a fast path.

@@ -57,7 +57,7 @@ impl Draft<'_> {
             let line = Line { bytes: text.as_bytes(), number, offset, end: LineEnd::Newline };
             let source = self.source;
             match scan(&line, &source, &mut scratch) {
-                Ok(Some(row)) => self.take(&row, &mut scratch),
+                Ok(Some(row)) => self.take_line(&row, &mut scratch),
                 Ok(None) => {}
                 Err(fault) => self.reject(*fault.error),
             }

@@ -1,13 +1,13 @@
 //! Calls and answers, each on a line of its own: `{"type":"invoke",…}`, later `{"type":"ok",…}`.
 
 use super::super::custom;
-use super::super::layouts::{Plain, Step};
 use super::super::operation::{Phase, answer, pair, parts, verb, words};
 use super::super::parts::{Parts, process};
+use super::super::plain::{Plain, Step};
 use super::super::row::{Field, Row};
 use super::time::typed;
 use super::{Draft, Scratch, Style, refused, spec};
-use crate::clock::{JEPSEN_NONE, Typed};
+use crate::clock::JEPSEN_NONE;
 use crate::error::{Cause, FormatError};
 use crate::format::NilRead;
 use crate::json::Token;
@@ -75,11 +75,7 @@ impl Draft<'_> {
                 clock.switch_off();
             }
         }
-        self.details(row, op, scratch)?;
-        if row.is_json() {
-            scratch.layouts.learn(row.text, false, &mut scratch.found.called);
-        }
-        Ok(())
+        self.details(row, op, scratch)
     }
 
     #[cold]
@@ -364,20 +360,9 @@ impl Draft<'_> {
         }
     }
 
-    /// Whether the next line of a followed history may take the fast path.
-    #[inline]
-    pub(in crate::history::native) fn follows_plain(&self) -> bool {
-        self.has_events()
-            && self.backwards.is_none()
-            && self.records.is_none()
-            && self.error.is_none()
-            && !self.is_mapped()
-            && !self.is_custom()
-    }
-
     /// Does for a plain event of a followed history what [`event`](Self::event) does for any other.
     #[inline]
-    pub(in crate::history::native) fn watch_plain(&mut self, plain: &Plain<'_>, op: OpId, line: u64) {
+    pub(in crate::history::native) fn watch_plain(&mut self, plain: &Plain, data: &[Token<'_>], op: OpId, line: u64) {
         self.position += 1;
         let is_call = plain.step == Step::Call;
         if !is_call && plain.outcome == Outcome::Ok {
@@ -385,13 +370,13 @@ impl Draft<'_> {
         }
 
         let Some(clock) = &mut self.followed else { return };
-        if plain.end.is_some() {
+        if plain.index.is_some() {
             clock.note_index();
         }
         let Some(time) = plain.start else { return clock.switch_off() };
         let is_in_time = is_call || plain.outcome != Outcome::Info;
         let client = (self.builder.process_of(op), is_call);
-        clock.event(Some(Typed::Whole(time)), is_in_time.then_some(client), line);
+        clock.event(typed(data[time]), is_in_time.then_some(client), line);
     }
 
     /// Records an event's time and index, and gives it its position. `beside` means that it is not a client event.

@@ -41,6 +41,7 @@ impl Draft<'_> {
         let is_named = is_interpreted && self.definition().is_some();
         self.release();
         self.ask_for_sorted_records();
+        self.note_mapping();
         self.note_idle_options();
         self.question_inserts(mapping, is_interpreted);
         if let Some(met_events) = &self.source.options.met_events {
@@ -262,7 +263,7 @@ impl Draft<'_> {
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
         // The type decides what a line means, so a piece counts only if it was read as the same type.
         let fits = fits && self.line_rules() == piece.line_rules() && piece.records.is_none();
-        if !fits || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
+        if !fits || piece.dropped.has_events || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
             return None;
         }
         let operations = self.builder.len();
@@ -273,6 +274,8 @@ impl Draft<'_> {
         self.ledger.absorb(&self.source, piece.ledger, lines, operations);
         self.style = self.style.or(piece.style);
         self.begun |= piece.begun;
+        self.dropped.count += piece.dropped.count;
+        self.found_places |= piece.found_places;
         self.has_own_names |= piece.has_own_names;
         self.ignores_results |= piece.ignores_results;
         self.unanswered_insert = self.unanswered_insert.or(piece.unanswered_insert.map(|line| line + lines));

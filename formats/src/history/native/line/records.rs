@@ -1,14 +1,16 @@
 //! Lines that become records, because a mapping is applied to them or their words are interpreted together: see
 //! [`usage`](crate::usage).
 
-use super::super::row::{Cell, Row};
+use super::super::row::{Cell, Field, Row};
 use super::{Draft, Scratch};
 use crate::error::FormatError;
 use crate::header::Header;
 use crate::json::Token;
 use crate::json::object::members;
 use crate::mapping::Mapping;
+use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
+use crate::templates::forget_reuse;
 use crate::usage::{self, Interpretation, Record, Usage};
 use std::fmt::Write;
 use tribunal_history::history::{Datum, History, OpId};
@@ -20,63 +22,61 @@ impl Draft<'_> {
         self.records.as_ref().or(self.alone.as_ref()).is_some_and(|usage| !is_header || !usage.is_empty())
     }
 
-    /// The records that are held back, unless a line was rejected.
-    #[inline]
-    pub(in crate::history::native) fn held(&mut self) -> Option<&mut Usage> {
-        self.records.as_deref_mut().filter(|_| self.error.is_none())
-    }
-
     /// Makes a record of a line of JSON.
-    pub(super) fn tell(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
+    pub(super) fn take_line_as_record(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
         match members(row.text) {
-            Ok(cells) => self.tell_cells((row.line, row.offset), row.text, &cells, scratch),
+            Ok(cells) => {
+                let record = RawRecord { line: row.line, offset: row.offset, text: row.text, cells: &cells };
+                self.take_as_record(&record, true, scratch);
+            }
             Err(fault) => self.reject(fault.error(self.source.name, row.line, 0, row.text)),
         }
     }
 
-    /// Makes a record of a row. It is held back until the last one is read, or else processed at once.
-    pub(in crate::history::native) fn tell_cells(
-        &mut self,
-        (line, offset): (u64, u64),
-        text: &str,
-        cells: &[Cell<'_>],
-        scratch: &mut Scratch,
-    ) {
-        self.begun = true;
-        if self.hold_repeat((line, offset), text, cells).is_some() {
-            return;
-        }
+    /// Holds a record back until the last one is read, or else applies the mapping to it at once.
+    pub(super) fn take_as_record(&mut self, raw: &RawRecord<'_>, is_line_of_json: bool, scratch: &mut Scratch) {
+        let options = self.source.options;
+        let alone = match (&mut self.records, &mut self.alone) {
+            (Some(held), _) => held.hold(raw, is_line_of_json, options).map(|()| None),
+            (None, Some(usage)) => usage.record(raw, &options.mapping).map(Some),
+            (None, None) => Ok(None),
+        };
 
-        let Some(usage) = self.records.as_mut().or(self.alone.as_mut()) else { return };
-        match (usage.record(line, offset, text, cells, &self.source.options.mapping), &mut self.records) {
-            (Err(fault), _) => self.reject(fault.error(self.source.name, line, 0, text)),
-            (Ok(record), Some(records)) => records.add_example(record, cells, &self.source.options.mapping),
-            (Ok(mut record), None) => match usage::map_alone(
-                &mut record,
-                &self.source,
-                super::spec(&self.source, self.header.as_ref()),
-            ) {
-                Ok(()) if record.is_dropped() => {}
-                Ok(()) => self.take_mapped(&mut record, scratch),
-                Err(error) => self.reject(error),
-            },
+        let taken = match alone {
+            Ok(Some(record)) => self.take_alone(record, scratch),
+            Ok(None) => Ok(()),
+            Err(fault) => Err(fault.error(self.source.name, raw.line, 0, raw.text)),
+        };
+        if let Err(error) = taken {
+            self.reject(error);
         }
     }
 
-    /// Processes a record that the mapping explains by itself, and lets the fast path learn from it.
-    fn take_mapped(&mut self, record: &mut Record, scratch: &mut Scratch) {
-        if let Err(error) = self.convert_times(record) {
-            return self.reject(error);
-        }
+    /// Processes a record that the mapping explains by itself.
+    fn take_alone(&mut self, mut record: Record, scratch: &mut Scratch) -> Result<(), FormatError> {
+        self.found_places |= usage::found_places(&record, &self.source.options.mapping);
+        usage::map_alone(&mut record, &self.source, self.spec())?;
 
-        let (options, warnings) = (self.source.options, self.ledger.count());
-        self.take_record(record, scratch, &mut String::new());
-
-        let is_simple = options.keyed != Some(true) && options.mapping.quoted_numbers != Some(true);
-        let is_simple = is_simple && !options.mapping.moves_fields() && self.converted.is_none();
-        if is_simple && self.error.is_none() && self.followed.is_none() {
-            scratch.mapped.learn(record, &options.mapping, self.ledger.count() != warnings);
+        if !self.skips(&record, &|| record.process().cloned()) {
+            self.convert_times(&mut record)?;
+            self.take_record(&record, scratch);
         }
+        Ok(())
+    }
+
+    /// Says what the mapping has not found, and what it has dropped, if it was applied to each record by itself.
+    pub(super) fn note_mapping(&mut self) {
+        if !self.is_mapped() || (self.builder.is_empty() && self.dropped.count == 0) {
+            return;
+        }
+        self.notes.extend(usage::unmatched(self.found_places, &self.source.options.mapping));
+        self.notes.extend(usage::note_on_dropped(self.dropped.count));
+    }
+
+    /// Whether its lines become records before they become operations.
+    #[inline]
+    pub(in crate::history::native) fn has_records(&self) -> bool {
+        self.is_mapped() || matches!(self.source.mode, Mode::Together)
     }
 
     /// Whether a mapping is applied to each line by itself.
@@ -137,9 +137,9 @@ impl Draft<'_> {
             ..Self::new(self.source, &self.name)
         };
         trial.take_findings(&mut interpretation);
-        trial.take_sample(&interpretation.rows, &sample);
+        trial.take_sample(&interpretation.rows, &sample)?;
 
-        *self = Some(trial).filter(|trial| !trial.is_wrong() && !trial.has_stamps_out_of_order())?;
+        *self = Some(trial).filter(|trial| !trial.has_stamps_out_of_order())?;
         Some(interpretation)
     }
 
@@ -148,16 +148,17 @@ impl Draft<'_> {
             records.interpret(&self.source, (self.header.as_ref(), initial), &self.name, &|rows, spec| {
                 self.read_alone(rows, spec)
             });
+        forget_reuse();
         let mut interpretation = interpretation.map_err(|error| self.reject(error)).ok()?;
         if self.source.options.surveys_names() {
             return Some(interpretation);
         }
         self.take_findings(&mut interpretation);
 
-        let (mut scratch, mut json) = (Scratch::default(), String::new());
+        let mut scratch = Scratch::default();
         let mut rows = std::mem::take(&mut interpretation.rows).into_iter();
         while let Some(row) = rows.next() {
-            self.take_record(&row, &mut scratch, &mut json);
+            self.take_record(&row, &mut scratch);
             if let Some(error) = self.error.take() {
                 self.error = Some(usage::offer(error, &row, rows.as_slice()));
                 break;
@@ -177,9 +178,9 @@ impl Draft<'_> {
             draft.header.get_or_insert_default().spec = Some(spec.into());
         }
 
-        let (mut scratch, mut json) = (Scratch::default(), String::new());
+        let mut scratch = Scratch::default();
         for row in rows {
-            draft.take_record(row, &mut scratch, &mut json);
+            draft.take_record(row, &mut scratch);
             draft.error.take().map_or(Ok(()), Err)?;
         }
         draft.into_recording().history
@@ -207,48 +208,61 @@ impl Draft<'_> {
         }
     }
 
-    /// `json` is a buffer for the values that are no scalars, one on each line.
-    pub(in crate::history::native) fn take_record(
-        &mut self,
-        record: &Record,
-        scratch: &mut Scratch,
-        json: &mut String,
-    ) {
+    /// Processes a record in its standard form.
+    pub(super) fn take_record(&mut self, record: &Record, scratch: &mut Scratch) {
+        let mut json = std::mem::take(&mut scratch.json);
         json.clear();
-        for (_, _, value, _) in record.fields().filter(|field| scalar(field.2).is_none()) {
-            _ = writeln!(json, "{value}");
+        for (member, _, value, at) in record.fields().filter(|field| Token::of_scalar(field.2).is_none()) {
+            // A float has fewer digits than a clock.
+            let is_time = matches!(member, Some(Field::Start | Field::End | Field::Time | Field::Until));
+            match record.spelling(value, at).filter(|_| is_time) {
+                Some(spelling) => _ = writeln!(json, "{spelling}"),
+                None => _ = writeln!(json, "{value}"),
+            }
         }
+
         let mut texts = json.split('\n');
         let cells = record.fields().map(|(member, name, value, at)| {
-            let value = scalar(value).unwrap_or_else(|| usage::token(texts.next().unwrap_or_default()));
+            let value = Token::of_scalar(value).unwrap_or_else(|| usage::token(texts.next().unwrap_or_default()));
             (member, Cell { name, value, at })
         });
-        let row = Row::of_record(self.source.name, record, cells, &mut scratch.found);
+        let place = RawRecord { line: record.line, offset: record.offset, text: &record.text, cells: &[] };
+        let row = Row::of_record(self.source.name, &place, cells, &mut scratch.found);
+        self.take_row_of(record, &row, scratch);
+        scratch.json = json;
+    }
+
+    /// Processes the row of a record, or of another with the same template.
+    pub(super) fn take_row_of(&mut self, record: &Record, row: &Row<'_>, scratch: &mut Scratch) {
         scratch.found.recorded.extend(record.recorded());
         let operations = self.builder.len();
-        self.take_standard(&row, scratch);
+        self.take_standard(row, scratch);
 
         if self.error.is_none() {
             let whole = (self.builder.len() > operations).then(|| OpId::from_index(operations));
-            let op = whole.or(self.last.map(|last| last.0)).filter(|_| self.followed.is_none());
-            if let Some(failure) = record.failure() {
-                self.ledger.failure(failure.clone(), op);
-            }
-            if let Some(error) = record.error() {
-                self.account_for_error(error.clone(), op, record.line);
-                // A stream cannot try the other readings of an error.
-                if let Some(name) = error.in_place_of_outcome().filter(|_| self.followed.is_some()) {
-                    self.ledger.novelty.get_or_insert_with(|| (name.into(), record.line));
-                    self.source.ask_for_all_records();
-                }
+            self.note_findings(record, whole.or(self.last.map(|last| last.0)), row.line);
+        }
+    }
+
+    /// Takes over what the mapping and inference have found out about the record that gave this operation.
+    pub(in crate::history::native) fn note_findings(&mut self, record: &Record, op: Option<OpId>, line: u64) {
+        let kept = op.filter(|_| self.followed.is_none());
+        if let Some(failure) = record.failure() {
+            self.ledger.failure(failure.clone(), kept);
+        }
+        if let Some(error) = record.error() {
+            self.account_for_error(error.clone(), kept, line);
+            // A stream cannot try the other readings of an error.
+            if let Some(name) = error.in_place_of_outcome().filter(|_| self.followed.is_some()) {
+                self.ledger.novelty.get_or_insert_with(|| (name.into(), line));
+                self.source.ask_for_all_records();
             }
         }
 
         self.ledger.has_moved_results |= record.had_result;
         self.ignores_results |= record.is_ignored_read();
         self.implied_nulls += usize::from(record.is_implied_null());
-        if let Some(state) = record.state_after().filter(|_| self.error.is_none()) {
-            let op = self.last.map_or(OpId::from_index(self.builder.len() - 1), |last| last.0);
+        if let Some((op, state)) = op.zip(record.state_after()) {
             self.appended.push((op, self.builder.datum(state)));
         }
     }
@@ -263,15 +277,5 @@ impl Draft<'_> {
             return;
         }
         usage::begin(&mut self.builder, held);
-    }
-}
-
-pub(in crate::history::native) fn scalar(value: &Datum) -> Option<Token<'_>> {
-    match value {
-        Datum::Null => Some(Token::Null),
-        Datum::Bool(bool) => Some(Token::Bool(*bool)),
-        Datum::Int(int) => Some(Token::Int(*int)),
-        Datum::Text(text) => Some(Token::Text(text)),
-        _ => None,
     }
 }

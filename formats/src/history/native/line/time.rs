@@ -38,6 +38,23 @@ impl Draft<'_> {
         }
     }
 
+    /// A time that is in the unit of the history, and changes nothing about that.
+    #[inline(always)]
+    pub(in crate::history::native) fn usual_time(&self, token: Token<'_>) -> Option<i64> {
+        match token {
+            Token::Int(time) if self.unit == Unit::Written => (0..i64::MAX).contains(&time).then_some(time),
+            _ => self.usual_typed(token),
+        }
+    }
+
+    fn usual_typed(&self, token: Token<'_>) -> Option<i64> {
+        let mut unit = self.unit;
+        match unit.take(typed(token)?)? {
+            Timed::At(time) if unit == self.unit => Some(time),
+            _ => None,
+        }
+    }
+
     /// A time that is not an integer, or the first time of a history.
     #[cold]
     fn typed(&mut self, row: &Row<'_>, field: Field, token: Token<'_>) -> Result<Option<i64>, FormatError> {
@@ -63,6 +80,11 @@ impl Draft<'_> {
         let expected =
             "a time: an integer from 0 to 2^63 - 2, seconds with a fraction, or 2026-01-31T12:00:00.5Z";
         row.wrong(field, expected).help("every time of a history in one unit, from one clock")
+    }
+
+    /// Whether its records have a start and a duration in units that the mapping states.
+    pub(in crate::history::native) fn converts_times(&self) -> bool {
+        self.interval_units.is_some()
     }
 
     /// Gives a record that is read by itself the end that follows from its duration.

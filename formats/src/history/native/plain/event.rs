@@ -1,111 +1,96 @@
-//! Plain calls and answers.
+//! Appends a plain call or answer.
 
-use crate::clock::Unit;
-use crate::format::NilRead;
-use crate::history::native::layouts::{Plain, Simple, Step};
+use super::append::{Micros, intern};
+use super::{NULL, Plain, Step};
 use crate::history::native::line::Draft;
-use tribunal_history::history::{Function, OpId, Operation, Outcome, Response, Value};
+use crate::json::Token;
+use tribunal_history::history::{OpId, Operation, Outcome, ProcessId, Response, Value};
 
 impl Draft<'_> {
-    /// Appends a call or an answer. Returns `None` if it must take the general path.
-    #[inline]
-    pub(super) fn push_event(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
-        let op = self.pair_plain(plain, line)?;
-        self.mark_plain(plain.start, plain.end);
+    #[inline(always)]
+    pub(super) fn append_event(&mut self, plain: &Plain, data: &[Token<'_>], line: u64) -> Option<OpId> {
+        let time = self.plain_time(plain.start, data)?;
+        let op = self.pair_plain(plain, data, line)?;
+        self.mark_plain(time, plain.index(data));
         Some(op)
     }
 
-    /// Like [`push_event`](Self::push_event), for a history that is checked as it comes.
+    /// Like [`append_plain`](Self::append_plain), for a history that is checked as it comes.
     #[inline]
-    pub(in crate::history::native) fn follow_event(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
-        // Its clock needs any other time as it was written.
-        if plain.step == Step::Whole || !matches!(plain.unit, Unit::Unknown | Unit::Written) {
-            return None;
-        }
-        let op = self.pair_plain(plain, line)?;
-        self.watch_plain(plain, op, line);
+    pub(in crate::history::native) fn follow_plain(
+        &mut self,
+        plain: &Plain,
+        data: &[Token<'_>],
+        line: u64,
+    ) -> Option<OpId> {
+        self.plain_time(plain.start, data)?;
+        let op = self.pair_plain(plain, data, line)?;
+        self.watch_plain(plain, data, op, line);
         Some(op)
     }
 
     #[inline(always)]
-    fn pair_plain(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
-        if !self.is_placed(plain) || matches!(plain.process, Simple::Text("nemesis")) {
+    fn pair_plain(&mut self, plain: &Plain, data: &[Token<'_>], line: u64) -> Option<OpId> {
+        let builder = self.builder();
+        let name = plain.process.intern(data, builder)?;
+        if self.awaits_dropped_answer(name) {
             return None;
         }
+
+        let process = self.builder().process(name);
         match plain.step {
-            Step::Answer => self.answer_plain(plain, line),
-            _ => self.call_plain(plain, line),
+            Step::Whole => None,
+            Step::Call => self.call_plain(plain, process, data, line),
+            Step::Answer => self.answer_plain(plain, process, data, line),
         }
     }
 
     #[inline(always)]
-    fn call_plain(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
-        let function = match plain.function {
-            Function::Put if self.puts_write() => Function::Write,
-            function => function,
-        };
-        let is_nothing = matches!(plain.value, Simple::Small(Value::ABSENT | Value::NULL));
-        if !plain.fits(function) || function.returns_value() != is_nothing && function != Function::Cas {
-            return None;
-        }
-        let (time, builder) = (self.position(), self.builder());
-        let name = plain.process.intern(builder);
-        let process = builder.process(name);
+    fn call_plain(&mut self, plain: &Plain, process: ProcessId, data: &[Token<'_>], line: u64) -> Option<OpId> {
+        let time = self.position();
+        let builder = self.builder();
         // A process that still waits for an answer cannot call.
         if builder.in_flight(process).is_some() {
             return None;
         }
-        let (mut micros, count) = plain.micros(function, builder);
-        if function.returns_value() {
-            micros[0].value = Value::ABSENT;
+
+        let Micros { mut all, count } = plain.micros(data, builder)?;
+        if plain.function.returns_value() {
+            all[0].value = Value::ABSENT;
         }
-        let call =
-            Operation { start: Some(time), line, ..Operation::new(process, function, &micros[..count]) };
+        let call = Operation { start: Some(time), line, ..Operation::new(process, plain.function, &all[..count]) };
         builder.invoke(&call).ok()
     }
 
     #[inline(always)]
-    fn answer_plain(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
-        let (time, takes_nil) = (self.position(), self.nil_read() != Some(NilRead::Any));
+    fn answer_plain(&mut self, plain: &Plain, process: ProcessId, data: &[Token<'_>], line: u64) -> Option<OpId> {
+        let time = self.position();
         let builder = self.builder();
-        let name = plain.process.intern(builder);
-        let process = builder.process(name);
-        let call = builder.in_flight(process)?;
-        let called = builder.function(call);
-        let function = match plain.function {
-            // The call has decided what this means.
-            Function::Put if called == Function::Write => called,
-            function => function,
-        };
-        if function != called || !plain.fits(function) || function == Function::Inc {
-            return None;
-        }
-        if !matches!(plain.key, Simple::Small(Value::NULL)) {
-            let name = plain.key.intern(builder);
+        let call = builder.in_flight(process).filter(|&call| builder.function(call) == plain.function)?;
+        if plain.key != NULL {
+            let name = plain.key.intern(data, builder)?;
             if builder.micro(call, 0).key().is_none_or(|key| builder.key_name(key) != name) {
                 return None;
             }
         }
+
         let mut result = None;
         if plain.outcome == Outcome::Ok {
-            let value = plain.value.intern(builder);
-            if function.returns_value() {
-                if value == Value::ABSENT || value == Value::NULL && !takes_nil {
-                    return None;
-                }
+            let value = intern(plain.value.as_ref(), data, builder)?;
+            if plain.function.returns_value() {
                 result = Some(value);
             } else {
                 // The answer repeats the arguments of the call.
-                let new = plain.new.map(|new| new.intern(builder));
-                let repeats = |(at, value)| builder.micro(call, at).value == value;
-                if !(0..).zip([Some(value), new].into_iter().flatten()).all(repeats) {
+                let new = intern(plain.new.as_ref(), data, builder)?;
+                if builder.micro(call, 0).value != value || (new.is_known() && builder.micro(call, 1).value != new) {
                     return None;
                 }
             }
         }
+
         let response = Response {
             process,
-            function: Some(function),
+            function: Some(plain.function),
             outcome: plain.outcome,
             answer: None,
             values: &[result],
@@ -113,5 +98,13 @@ impl Draft<'_> {
             line,
         };
         builder.respond(&response).ok()
+    }
+}
+
+impl Plain {
+    /// The position of an event among all events, if it names one.
+    #[inline(always)]
+    pub(in crate::history::native) fn index(&self, data: &[Token<'_>]) -> Option<i64> {
+        if let Token::Int(index) = data[self.index?] { Some(index) } else { None }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{Field, Row, Scanned};
 use crate::error::{Cause, ErrorKind, FormatError, found};
+use crate::json::object::members_so_far;
 use crate::json::{Fault, Scanner};
 use crate::names;
 use tribunal_history::advice::Phrase;
@@ -63,7 +64,8 @@ impl Row<'_> {
     /// Where a member's value starts.
     fn locate(&self, field: Field) -> usize {
         if let Some(&(_, at)) = self.places.iter().find(|(placed, _)| *placed == field) {
-            return at;
+            let member = || members_so_far(self.text).get(at).map_or(0, |cell| cell.at);
+            return if self.counts_members { member() } else { at };
         }
         let find = |is: &dyn Fn(&str) -> bool| {
             let mut scanner = Scanner::new(self.text);

@@ -8,7 +8,6 @@ use super::super::{
 use super::Interpretation;
 use crate::error::FormatError;
 use crate::header::Header;
-use crate::language::count;
 use crate::mapping::{Mapping, REQUEST, TXN};
 use crate::names::Member;
 use crate::recording::Source;
@@ -21,7 +20,10 @@ impl Interpretation {
         header: Option<&Header>,
     ) -> Result<(), FormatError> {
         self.confirm_ids(source)?;
-        self.notes.extend(apply::unmatched(&self.rows, &source.options.mapping));
+        let found = self.rows.iter().map(|row| apply::found_places(row, &source.options.mapping));
+        if let Some(found) = found.reduce(|one, other| one | other) {
+            self.notes.extend(apply::unmatched(found, &source.options.mapping));
+        }
 
         // The id of a request is no field of its operation.
         let mut given = source.options.mapping.clone();
@@ -137,9 +139,7 @@ impl Interpretation {
 
     fn reshape(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
         self.dropped = reshape::dropped(&mut self.rows);
-        if !self.dropped.is_empty() {
-            self.notes.push(format!("the mapping drops {}", count(self.dropped.len() as u64, "record")));
-        }
+        self.notes.extend(reshape::note_on_dropped(self.dropped.iter().map(|row| row.weight).sum()));
         if let Some(part) = &source.options.part {
             reshape::keep_part(&mut self.rows, part.spec.as_deref());
         }

@@ -23,11 +23,7 @@ pub(crate) fn convert_alone(
 
     let field = row.field(Member::Start)?;
     let typed = Typed::of(&field.value)?;
-    let start = match (typed, start_unit) {
-        (Typed::Date(date), None) => date,
-        (number, Some(unit)) if number.is_number() => number.scaled(unit)?,
-        _ => return None,
-    };
+    let start = in_ticks(typed, start_unit)?;
     let notation = || of_notation(typed, start_unit.unwrap_or(1), decimals(field, &row.text));
     resolutions.start = Some(resolutions.start.unwrap_or_else(notation).fitting(start));
     row.set(Member::Start, Datum::Int(start));
@@ -35,13 +31,23 @@ pub(crate) fn convert_alone(
     let name = mapping.durations().next()?;
     let field = row.fields.iter().position(|said| *said.name == *name).map(|at| row.fields.remove(at));
     if let Some(field) = field.filter(|field| field.value != Datum::Null) {
-        let typed = Typed::of(&field.value).filter(|typed| typed.is_number())?;
-        let duration = typed.scaled(duration_unit)?;
+        let typed = Typed::of(&field.value)?;
+        let duration = in_ticks(typed, Some(duration_unit))?;
         let notation = || of_notation(typed, duration_unit, decimals(&field, &row.text));
         resolutions.duration = Some(resolutions.duration.unwrap_or_else(notation).fitting(duration));
         row.set(Member::End, Datum::Int(start.checked_add(duration)?));
     }
     Some(start_unit.map_or(Converted::DATES, |unit| Converted::numbers(unit, Some(unit))))
+}
+
+/// A number needs a unit, and a date has none.
+#[inline]
+fn in_ticks(time: Typed, unit: Option<i64>) -> Option<i64> {
+    match (time, unit) {
+        (Typed::Date(date), None) => Some(date),
+        (number, Some(unit)) if number.is_number() => number.scaled(unit),
+        _ => None,
+    }
 }
 
 /// How exactly the times of the records so far were written.
@@ -52,6 +58,23 @@ pub(crate) struct Resolutions {
 }
 
 impl Resolutions {
+    /// The start and the end that [`convert_alone`] would give a later record. `None` for the first, whose notation counts too.
+    #[inline]
+    pub(crate) fn interval(
+        &mut self,
+        start: Typed,
+        duration: Option<Typed>,
+        (start_unit, duration_unit): (Option<i64>, i64),
+    ) -> Option<(i64, Option<i64>)> {
+        let start = in_ticks(start, start_unit)?;
+        self.start = Some(self.start?.fitting(start));
+
+        let Some(duration) = duration else { return Some((start, None)) };
+        let duration = in_ticks(duration, Some(duration_unit))?;
+        self.duration = Some(self.duration?.fitting(duration));
+        Some((start, Some(start.checked_add(duration)?)))
+    }
+
     /// Takes in those of another piece of the same history.
     pub(crate) fn absorb(&mut self, piece: Self) {
         self.start = self.start.into_iter().chain(piece.start).min();

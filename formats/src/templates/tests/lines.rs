@@ -1,19 +1,8 @@
-//! The fast path gives the same result as the general path.
+//! Lines in standard words, with bytes changed anywhere.
 
-mod nested;
-mod repeats;
-
-use super::super::line::Scratch;
-use super::super::scan;
-use super::*;
-use crate::history::native::layouts::Layout;
-use crate::history::native::layouts::Layouts;
-use crate::input::{Line, LineEnd};
-use crate::names::Called;
-use crate::recording::Source;
-use crate::{Format, ReadOptions, read_bytes};
+use super::reused;
+use crate::{Format, ReadOptions};
 use proptest::prelude::*;
-use std::cell::Cell;
 
 const LINES: [&str; 10] = [
     r#"{"process":0,"f":"write","key":"x","value":1,"start":10,"end":25}"#,
@@ -45,7 +34,7 @@ fn ordinary(at: usize, names: [usize; 6], values: [usize; 5]) -> Vec<(&'static s
     let time = |second: usize| match names[5] % 3 {
         0 => second.to_string(),
         1 => format!("{second}.25"),
-        _ => format!("\"2026-03-01T10:00:{second:02}Z\""),
+        _ => format!("\"2026-03-01T10:{:02}:{:02}Z\"", second / 60, second % 60),
     };
     let mut fields =
         vec![("client", (at % 3).to_string()), ("start", time(2 * at)), ("end", time(2 * at + 1))];
@@ -93,31 +82,23 @@ const CALLS: [&str; 14] = [
     r#"{"process":12,"f":"put","key":1,"value":2,"result":null,"start":5,"end":6}"#,
 ];
 
-thread_local! {
-    /// No line is plain.
-    pub(super) static LONG_WAY: Cell<bool> = const { Cell::new(false) };
+/// The history in a text, or its error.
+fn read(text: &str, format: Format, is_off: bool) -> String {
+    super::read(text, &ReadOptions::new().format(format), is_off)
 }
 
-/// The history in a text, or its error.
-fn read(text: &str, format: Format, long: bool) -> String {
-    LONG_WAY.set(long);
-    let options = ReadOptions::new().format(format);
-    let recordings = read_bytes(text.as_bytes(), "a", &options).unwrap();
-    LONG_WAY.set(false);
-    format!("{recordings:?}")
+/// Many lines like this one, each of another process.
+fn copies(line: &str) -> String {
+    let (before, process) = line.split_once(':').unwrap();
+    let (_, after) = process.split_once(',').unwrap();
+    String::from_iter((2..22).map(|process| format!("{before}:{process},{after}\r\n")))
 }
 
 #[test]
-fn what_is_plain_is_read_so() {
-    let mut layouts = Layouts::default();
-    for line in LINES[..6].iter().chain([&LINES[7], &SERVICE]) {
-        layouts.learn(line, false, &mut Called::default());
-        let bytes = format!("{line}\r\n{line}\n                ");
-        let (length, _) = layouts.read::<Plain<'_>>(bytes.as_bytes()).expect(line);
-        assert_eq!(length, line.len() + 2);
-        assert!(layouts.read::<Plain<'_>>(&bytes.as_bytes()[length..]).is_some());
+fn plain_operations_are_read_by_their_templates() {
+    for line in LINES[..7].iter().chain([&SERVICE]) {
+        assert!(reused(&copies(line), &ReadOptions::new()) > 12, "{line}");
     }
-    assert!(EVENTS.iter().all(|line| Layout::of(line, false, &mut Called::default()).is_some()));
 }
 
 #[test]
@@ -139,38 +120,24 @@ fn versions_are_read_alike() {
 }
 
 #[test]
-fn plain_events_are_read_so() {
-    let options = ReadOptions::new();
-    let source = Source::new("a", Format::Native, &options);
-    let (mut draft, mut scratch) = (Draft::new(source, ""), Scratch::default());
-    for (number, line) in (1..).zip(&EVENTS[..6]) {
-        let line = Line { bytes: line.as_bytes(), number, offset: 0, end: LineEnd::Newline };
-        let row = scan(&line, &source, &mut scratch).ok().flatten().unwrap();
-        draft.take(&row, &mut scratch);
-    }
-    let text = [&EVENTS[..6]; 3].concat().join("\n") + "\n                    ";
-    assert_eq!(draft.plain(text.as_bytes(), (7, 0), &mut scratch).1, 18);
+fn plain_events_are_read_by_their_templates() {
+    let text = [&EVENTS[..6]; 20].concat().join("\n");
+    assert!(reused(&text, &ReadOptions::new()) > 90);
 }
 
 #[test]
-fn plain_calls_are_read_so() {
+fn plain_calls_are_read_by_their_templates() {
     let options = ReadOptions { spec: Some("ordered-map".into()), ..ReadOptions::new() };
-    let source = Source::new("a", Format::Native, &options);
     for line in &CALLS[..9] {
-        let (mut draft, mut scratch) = (Draft::new(source, ""), Scratch::default());
-        let first = Line { bytes: line.as_bytes(), number: 1, offset: 0, end: LineEnd::Newline };
-        let row = scan(&first, &source, &mut scratch).ok().flatten().unwrap();
-        draft.take(&row, &mut scratch);
-        let text = format!("{line}\n{line}\n                    ");
-        assert_eq!(draft.plain(text.as_bytes(), (2, 0), &mut scratch).1, 2, "{line}");
+        assert!(reused(&copies(line), &options) > 12, "{line}");
     }
 }
 
 proptest! {
     #[test]
-    fn the_long_way_says_the_same(
+    fn the_general_path_says_the_same(
         kind in 0..4_usize,
-        lines in prop::collection::vec(any::<prop::sample::Index>(), 1..24),
+        lines in prop::collection::vec(any::<prop::sample::Index>(), 1..60),
         changes in prop::collection::vec((any::<prop::sample::Index>(), any::<prop::sample::Index>(), 0..23_usize), 0..3),
     ) {
         let kept: &[&str] = [&EVENTS[..], &LINES, &CALLS[..9], &CALLS][kind];
@@ -196,7 +163,7 @@ proptest! {
     #[test]
     fn ordinary_records_are_read_alike(
         names in prop::array::uniform6(0..12_usize),
-        values in prop::collection::vec(prop::array::uniform5(0..40_usize), 2..16),
+        values in prop::collection::vec(prop::array::uniform5(0..40_usize), 2..40),
     ) {
         let (mut lines, mut table) = (String::new(), String::new());
         for (at, &values) in values.iter().enumerate() {

@@ -1,11 +1,12 @@
 //! A log whose repeats are held as data reads like one whose records are all held whole, whatever stands late in it.
 
-use super::LONG_WAY;
+use super::{inspected, read};
 use crate::error::FormatError;
 use crate::json::object::members;
+use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
 use crate::usage::Usage;
-use crate::{Assumption, Format, Mapping, ReadOptions, inspect, inspect_file, read_bytes};
+use crate::{Format, Mapping, ReadOptions, inspect, inspect_file, read_bytes};
 use proptest::prelude::*;
 use proptest::sample::select;
 use std::sync::Arc;
@@ -83,25 +84,6 @@ fn table(records: &[Record]) -> String {
         Vec::from_iter(names.iter().map(cell)).join(";") + "\n"
     };
     Vec::from_iter(names.iter().copied()).join(";") + "\n" + &String::from_iter(records.iter().map(row))
-}
-
-/// All that a reading finds.
-pub(super) fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
-    LONG_WAY.set(holds_all);
-    let found = read_bytes(text.as_bytes(), "a", options).unwrap().remove(0);
-    LONG_WAY.set(false);
-
-    let assumptions = found.history.as_ref().map(Assumption::all);
-    format!("{assumptions:?} {found:?}")
-}
-
-/// All that an inspection finds.
-pub(super) fn inspected(text: &str, options: &ReadOptions, holds_all: bool) -> String {
-    LONG_WAY.set(holds_all);
-    let found = inspect(text.as_bytes(), "a", options).unwrap();
-    LONG_WAY.set(false);
-
-    format!("{found:?}")
 }
 
 #[test]
@@ -188,10 +170,7 @@ pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize
     let mut usage = Usage::new(options);
     for (line, text) in (1..).zip(lines.lines()) {
         let cells = members(text).unwrap();
-        if usage.add_repeat((line, 0), text, &cells).is_none() {
-            let record = usage.record(line, 0, text, &cells, &options.mapping).unwrap();
-            usage.add_example(record, &cells, &options.mapping);
-        }
+        usage.hold(&RawRecord { line, offset: 0, text, cells: &cells }, true, options).unwrap();
     }
 
     let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
