@@ -57,6 +57,13 @@ pub(crate) struct Position {
     pub(crate) column: u64,
 }
 
+/// How much of an input a reader has taken.
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct Taken {
+    pub(crate) bytes: usize,
+    pub(crate) lines: u64,
+}
+
 /// A source of bytes; see the [module](self).
 pub(crate) struct Input<'r> {
     reader: Box<dyn Read + 'r>,
@@ -241,6 +248,18 @@ impl<'r> Input<'r> {
         self.line += 1;
         self.line_start = self.offset + 1;
         self.advance(length);
+    }
+
+    /// Skips a line end, if one comes next.
+    #[inline]
+    pub(crate) fn pass_line_end(&mut self) -> bool {
+        let length = match self.bytes() {
+            [b'\n', ..] => 1,
+            [b'\r', b'\n', ..] => 2,
+            _ => return false,
+        };
+        self.pass_lines(length, 1);
+        true
     }
 
     /// Skips `lines` whole lines, which take `length` bytes.

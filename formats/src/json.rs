@@ -4,7 +4,6 @@
 //! caller can scan again. Nesting is limited to [`DEPTH`], and a scanner never recurses deeper.
 
 mod cell;
-mod glance;
 pub(crate) mod object;
 pub(crate) mod python;
 mod scanner;
@@ -59,6 +58,27 @@ impl<'a> Token<'a> {
             Datum::Int(int) => Some(Self::Int(*int)),
             Datum::Text(text) => Some(Self::Text(text)),
             _ => None,
+        }
+    }
+
+    /// Appends bytes that no other token begins with. The first is a letter.
+    #[inline]
+    pub(crate) fn encode(self, bytes: &mut Vec<u8>) {
+        /// UTF-8 does not have this byte.
+        const END: u8 = 0xfe;
+
+        match self {
+            Self::Absent | Self::Null => bytes.push(b'n'),
+            Self::Bool(bool) => bytes.push(if bool { b'y' } else { b'f' }),
+            Self::Int(int) => {
+                bytes.push(b'i');
+                bytes.extend(int.to_le_bytes());
+            }
+            Self::Text(text) | Self::Raw(text) => {
+                bytes.push(if matches!(self, Self::Text(_)) { b't' } else { b'r' });
+                bytes.extend_from_slice(text.as_bytes());
+                bytes.push(END);
+            }
         }
     }
 

@@ -354,13 +354,14 @@ impl Mapping {
         self.fields.iter().any(|place| *place.role == *role)
     }
 
-    /// Whether it joins or splits records, or needs all of them for another reason.
+    /// Whether only a reader that can start again can follow it.
     pub(crate) fn needs_all_records(&self) -> bool {
-        self.splits_records()
-            || self.has_statements()
-            || self.has_parts()
-            || self.zeros == Some(true)
-            || self.has_role(REQUEST)
+        self.relates_records() || self.splits_records() || self.has_parts()
+    }
+
+    /// Whether the meaning of a record depends on other records.
+    pub(crate) fn relates_records(&self) -> bool {
+        self.has_statements() || self.zeros == Some(true) || self.has_role(REQUEST)
     }
 
     /// Whether it makes several operations of one record.

@@ -80,14 +80,13 @@ fn needs_second_reading(parsed: &Parsed, is_asked: bool, options: &ReadOptions) 
         return true;
     }
 
-    let is_by_line = parsed.format.has_records() && !mapped::needs_records(parsed.format, options);
     // The runner writes only standard words, and inference must not overrule an outcome because of its reason.
     let is_exact = parsed.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);
 
     // Responses that are whole operations become those in the records, whatever the data type.
     let may_be_whole = parsed.history.as_ref().is_err_and(FormatError::may_be_of_whole_response);
 
-    is_by_line
+    parsed.is_by_line
         && !is_exact
         && (options.is_mapped || !options.takes_any_call() || may_be_whole)
         && (is_asked || usage::could_tell_more(parsed.history.as_ref().map_err(|error| &error.kind)))
@@ -139,16 +138,21 @@ fn read_input(
     let titled = if may_have_title { title::skip(&mut input, options.format)? } else { None };
     let format = titled.as_ref().map_or(detected, |titled| Ok(titled.0));
     let format = format.map_err(|error| with_tried_hints(error, input.bytes(), options))?;
-    let sink: Sink<'_> = &mut |mut recording: Parsed| {
-        recording.notes.extend(titled.iter().map(|titled| titled.1.clone()));
-        sink(mapped::noted(recording.noted(options), options))
-    };
     let format = if format == Format::Kv && kv::says_more(input.peek(detect::HEAD)?, options) {
         Format::JepsenEdn
     } else {
         format
     };
-    let mode = if mapped::needs_records(format, options) { Mode::Together } else { mode };
+    // Whole operations in EDN are records like those of JSON.
+    let has_maps = format == Format::JepsenEdn && objects::edn::are_operations(input.peek(HEAD)?);
+    let needs_records = mapped::needs_records(if has_maps { Format::Native } else { format }, options);
+    let mode = if needs_records { Mode::Together } else { mode };
+
+    let sink: Sink<'_> = &mut |mut recording: Parsed| {
+        recording.notes.extend(titled.iter().map(|titled| titled.1.clone()));
+        recording.is_by_line = recording.format.has_records() && !needs_records;
+        sink(mapped::noted(recording.noted(options), options))
+    };
     let source = Source { mode, ..Source::new(name, format, options) };
     if sections::are_several(format, input.peek(detect::HEAD)?, options) {
         return sections::read(&mut input, &source, sink);
@@ -157,10 +161,6 @@ fn read_input(
         return logs::read(&mut input, &source, sink);
     }
     options.confirm(&options.mapping)?;
-    if format == Format::JepsenEdn && objects::edn::are_operations(input.peek(HEAD)?) {
-        let mode = if options.rewrites() { Mode::Together } else { mode };
-        return objects::edn::read(&mut input, &Source { mode, ..source }, sink);
-    }
     match format {
         Format::Native if objects::are_spread(input.peek(HEAD)?) => objects::read(&mut input, &source, sink),
         Format::Native => native::read(&mut input, &source, sink),
@@ -168,6 +168,7 @@ fn read_input(
             schedule::read(&mut input, &source, sink)
         }
         Format::Notation => notation::read(&mut input, &source, sink),
+        Format::JepsenEdn if has_maps => objects::edn::read(&mut input, &source, sink),
         Format::JepsenEdn => jepsen::read_edn(&mut input, &source, sink),
         Format::JepsenJson => jepsen::read_json(&mut input, &source, sink),
         Format::EtcdLog | Format::JepsenLog => etcd_log::read(&mut input, &source, sink),

@@ -11,6 +11,33 @@ pub(crate) struct RawRecord<'a> {
     /// Empty for the row of a data frame.
     pub(crate) text: &'a str,
     pub(crate) cells: &'a [Cell<'a>],
+    pub(crate) syntax: Syntax,
+}
+
+/// How the records of an input are written, as far as that helps to recognise [one that looks like another](crate::templates).
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) enum Syntax {
+    /// A line with an object of JSON, a map of EDN, or the cells of a table.
+    JsonLine,
+    EdnLine,
+    Row {
+        separator: u8,
+    },
+    /// Each record has one cell for each column of a data frame, in their order.
+    Columns,
+    #[default]
+    Other,
+}
+
+impl<'a> RawRecord<'a> {
+    /// A record whose cells must be found by their names.
+    pub(crate) fn new(line: u64, offset: u64, text: &'a str, cells: &'a [Cell<'a>]) -> Self {
+        Self { line, offset, text, cells, syntax: Syntax::Other }
+    }
+
+    pub(crate) fn written_as(self, syntax: Syntax) -> Self {
+        Self { syntax, ..self }
+    }
 }
 
 /// An empty list with the memory of this one, for items that borrow from another record.

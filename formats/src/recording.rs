@@ -32,6 +32,8 @@ pub(crate) struct Parsed {
     pub(crate) notes: Notes,
     pub(crate) warnings: Vec<Warning>,
     pub(crate) needs: Option<OrderNeeds>,
+    /// It has records, and they were not interpreted together from the start.
+    pub(crate) is_by_line: bool,
 }
 
 /// What a second reading needs in order to follow the times, which the first one could not.
@@ -51,7 +53,7 @@ impl From<Recording> for Parsed {
 
 impl Parsed {
     pub(crate) fn new(name: String, format: Format, history: Result<History, FormatError>) -> Self {
-        Self { name, format, history, notes: Notes::default(), warnings: Vec::new(), needs: None }
+        Self { name, format, history, notes: Notes::default(), warnings: Vec::new(), needs: None, is_by_line: false }
     }
 
     pub(crate) fn warn(&mut self, text: impl Into<Message>) {

@@ -63,9 +63,7 @@ impl<'s, 'k> Reader<'s, 'k> {
     /// Processes all remaining lines of an input.
     fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
         loop {
-            let taken =
-                self.draft.take_known_lines(input.bytes(), input.place().line, input.offset(), &mut self.scratch);
-            input.pass_lines(taken.bytes, taken.lines);
+            self.draft.take_known_lines(input, &mut self.scratch);
             let Some(line) = input.next_line()? else { return Ok(ControlFlow::Continue(())) };
             if self.line(&line).is_break() {
                 return Ok(ControlFlow::Break(()));

@@ -52,7 +52,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         let taken = match source.format {
             Format::Porcupine => operations.take(object.line, object.offset, object.text, &mut rows),
             _ => members(object.text).map(|cells| {
-                rows.take(&RawRecord { line: object.line, offset: object.offset, text: object.text, cells: &cells });
+                rows.take(&RawRecord::new(object.line, object.offset, object.text, &cells));
             }),
         };
         if let Err(fault) = taken {

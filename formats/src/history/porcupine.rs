@@ -90,7 +90,7 @@ impl Operations {
         rows: &mut Rows<'_>,
     ) -> Result<(), Fault> {
         let cells = self.cells(text)?;
-        rows.take(&RawRecord { line, offset, text, cells: &cells });
+        rows.take(&RawRecord::new(line, offset, text, &cells));
         Ok(())
     }
 

@@ -21,7 +21,7 @@ type Fields<'a> = &'a [(&'static str, Token<'a>)];
 fn add(rows: &mut Rows<'_>, line: u64, fields: Fields<'_>) {
     let present = fields.iter().filter(|field| field.1 != Token::Absent);
     let cells: Vec<Cell<'_>> = present.map(|&(name, value)| Cell { name, value, at: 0 }).collect();
-    rows.take(&RawRecord { line, offset: 0, text: "", cells: &cells });
+    rows.take(&RawRecord::new(line, 0, "", &cells));
 }
 
 /// Delivers the history whose rows `fill` adds, or its error.

@@ -22,7 +22,7 @@ use crate::language::count;
 use crate::mapping::{Mapping, TXN, Test};
 use crate::names::{Member, Verb, nearly};
 use crate::native::Rows;
-use crate::record::{RawRecord, recycle};
+use crate::record::{RawRecord, Syntax, recycle};
 use crate::recording::{Mode, Sink, Source};
 use crate::usage;
 use csv::ReaderBuilder;
@@ -231,6 +231,11 @@ pub(crate) trait Body {
     /// Takes a row. Returns false if no more are wanted.
     fn row(&mut self, record: &RawRecord<'_>) -> bool;
 
+    /// Takes the next rows, as long as it can read them without help. Returns false if no more are wanted.
+    fn known_rows(&mut self, _: &mut Input<'_>) -> bool {
+        true
+    }
+
     /// Takes a remark about lines that are no rows.
     fn remark(&mut self, note: String);
 
@@ -242,6 +247,12 @@ impl Body for Rows<'_> {
     #[inline]
     fn row(&mut self, record: &RawRecord<'_>) -> bool {
         self.take(record);
+        !self.is_wrong()
+    }
+
+    #[inline]
+    fn known_rows(&mut self, input: &mut Input<'_>) -> bool {
+        self.take_known_lines(input);
         !self.is_wrong()
     }
 
@@ -315,7 +326,7 @@ pub(crate) fn scan(
             let is_row = columns.cells(&texts, &mut cells).map_err(|at| {
                 surplus(source.name, Position { line, column: at as u64 + 1 }, &text[at..], columns.all.len())
             })?;
-            let record = RawRecord { line, offset: input.offset(), text, cells: &cells };
+            let record = RawRecord::new(line, input.offset(), text, &cells).written_as(Syntax::Row { separator });
             numbers.add(&record, source)?;
 
             // The others are units below the header, and sums below the last row.
@@ -327,6 +338,9 @@ pub(crate) fn scan(
         }
         spare_texts = recycle(texts);
         input.consume(extent.length);
+        if input.pass_line_end() && !rows.known_rows(input) {
+            return Ok(());
+        }
     }
 
     if others > 0 {

@@ -20,6 +20,7 @@
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
 //! reads its operations by that.
 
+mod alone;
 mod answers;
 mod appends;
 mod apply;
@@ -68,6 +69,7 @@ mod workloads;
 mod written;
 mod zeros;
 
+pub(crate) use alone::Alone;
 pub(crate) use answers::old_values::is_null_a_result;
 pub(crate) use apply::{found_places, unmatched};
 pub(crate) use frames::may_be_altered;
@@ -79,7 +81,7 @@ pub(crate) use nameless::Nameless;
 pub(crate) use packed::Packed;
 pub(crate) use probe::Probe;
 pub(crate) use record::Record;
-pub(crate) use reshape::note_on_dropped;
+pub(crate) use reshape::{INSTANTS, note_on_dropped};
 pub(crate) use retries::Retries;
 pub(crate) use sample::Sample;
 pub(crate) use start::begin;
@@ -91,7 +93,7 @@ pub(crate) use times::{
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 pub(crate) use two_lines::come_in_twos;
 
-use crate::error::{Cause, ErrorKind, FormatError};
+use crate::error::{Cause, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::json::{Fault, Scanner, Token};
@@ -102,12 +104,11 @@ use crate::recording::Source;
 use crate::templates::{Key, Templates};
 use field::{Field, Layouts};
 use repeats::Class;
-pub(crate) use repeats::Batch;
+pub(crate) use repeats::{Entry, hold_known_lines};
 use repeats::Repeats;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_history::history::Datum;
-use tribunal_history::spec::SpecKind;
 
 /// Inference asks whether something occurs up to this many times, so as many records of each class are kept whole.
 const EXAMPLES: usize = 3;
@@ -129,6 +130,8 @@ pub(crate) struct Usage {
     /// `None` while there are only a few records.
     classes: Option<Templates<Class>>,
     key: Key<'static>,
+    /// The lines that were scanned since a layout was learned.
+    unrecognised: u32,
 }
 
 impl Usage {
@@ -239,83 +242,6 @@ impl Usage {
 
         Some((interpretation, sample))
     }
-}
-
-/// Applies the user's mapping to a record that is read by itself. `spec` is the data type that the options or the header name.
-///
-/// # Errors
-/// If the record needs others to be understood, or values are to be pairs and its value is none.
-pub(crate) fn map_alone(
-    row: &mut Record,
-    source: &Source<'_>,
-    spec: Option<&str>,
-) -> Result<(), FormatError> {
-    let mapping = &source.options.mapping;
-    if mapping.needs_all_records() {
-        let expected = "no each, txn, request, zeros or spec in a rule, because these need all records";
-        let error =
-            FormatError::new(source.name, row.line, 0, "a mapping that joins or splits records", expected);
-        return Err(error
-            .kind(ErrorKind::Content)
-            .help("`tribunal check` takes it when the history is whole"));
-    }
-    let mut recorded = apply::Recorded::of(row, mapping);
-    apply::names(row, mapping, &mut recorded);
-    if entries::idle_paths(std::slice::from_ref(row), std::slice::from_ref(&recorded), mapping).is_some() {
-        source.ask_for_all_records();
-    }
-    keys::split_for_rules(row, source, |row| apply::rules(row, mapping, recorded))?;
-    results::endless(row);
-    if row.is_dropped() {
-        return Ok(());
-    }
-    if reshape::instant(row) {
-        let error = FormatError::new(
-            source.name,
-            row.line,
-            0,
-            "an operation with one time",
-            "an invocation or a response",
-        );
-        return Err(error
-            .kind(ErrorKind::Content)
-            .help("`tribunal check` takes it when the history is whole"));
-    }
-    failures::mark(row, source, false);
-    errors::mark(row, source);
-    // With inference, only the whole history shows whether an error says more.
-    if mapping.is_complete && source.options.asked().is_none() && errors::has_only_error(row, mapping) {
-        errors::forget_outcome(row);
-    }
-    if entries::may_be_idle(row, source, spec)
-        || swaps::is_doubtful(row)
-        || errors::has_open_status(row, mapping)
-    {
-        source.ask_for_all_records();
-    }
-    let rows = std::slice::from_mut(row);
-    if rows[0].event().is_none() && source.options.asked().is_none() && !source.options.takes_any_call() {
-        entries::for_plain_type(rows, &[Op { call: 0, answer: Some(0) }], source.name, &mut Vec::new())?;
-    }
-    results::outcomes(rows);
-    if mapping.quoted_numbers == Some(true) {
-        results::unquote(rows);
-    }
-
-    let row = &mut rows[0];
-    let is_plain =
-        spec.is_none_or(|spec| spec != SpecKind::Custom.name()) && source.options.asked().is_none();
-    let is_standard =
-        row.called.is_some() || row.verb().is_none_or(|verb| Some(verb.name()) == row.function());
-    if is_plain && !(results::settle_alone(row, spec) && (is_standard || !mapping.is_complete)) {
-        let expected = "a record that the mapping explains by itself";
-        let error =
-            FormatError::new(source.name, row.line, 0, &crate::error::found(row.text.as_bytes()), expected);
-        return Err(error
-            .kind(ErrorKind::Content)
-            .help("`tribunal check` takes it when the history is whole"));
-    }
-    Ok(())
 }
 
 /// The operations: each answer belongs to the last call of its process, or else of its id.

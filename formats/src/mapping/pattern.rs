@@ -1,7 +1,7 @@
 //! A regular expression of the entry `pattern`.
 
 use super::skeleton::Skeleton;
-use regex::Regex;
+use regex::{Regex, bytes};
 use std::sync::{Arc, OnceLock};
 
 /// Its named groups are the fields of a record. Copies share the compiled form and its caches.
@@ -11,6 +11,8 @@ pub(crate) struct Pattern(Arc<Compiled>);
 #[derive(Debug)]
 struct Compiled {
     regex: Regex,
+    /// The same for lines of ASCII, if it has no other characters. Its small classes let the library find the groups in one pass.
+    ascii: Option<bytes::Regex>,
     /// Only a log with skipped text needs it.
     skeleton: OnceLock<Option<Skeleton>>,
 }
@@ -27,11 +29,16 @@ impl Pattern {
         if regex.capture_names().flatten().next().is_none() {
             return Err(r"name a group for each field, as in (?<process>\d+)".into());
         }
-        Ok(Self(Arc::new(Compiled { regex, skeleton: OnceLock::new() })))
+        let ascii = text.is_ascii().then(|| bytes::RegexBuilder::new(text).unicode(false).build().ok()).flatten();
+        Ok(Self(Arc::new(Compiled { regex, ascii, skeleton: OnceLock::new() })))
     }
 
     pub(crate) fn regex(&self) -> &Regex {
         &self.0.regex
+    }
+
+    pub(crate) fn for_ascii(&self) -> Option<&bytes::Regex> {
+        self.0.ascii.as_ref()
     }
 
     pub(crate) fn skeleton(&self) -> Option<&Skeleton> {

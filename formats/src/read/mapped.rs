@@ -22,7 +22,7 @@ pub(crate) fn needs_records(format: Format, options: &ReadOptions) -> bool {
         _ if options.surveys_names() || options.mapping.converts_times() && !converts_lines => {
             format.has_records()
         }
-        Format::Native | Format::Table if options.mapping.needs_all_records() => true,
+        Format::Native | Format::Table if options.mapping.relates_records() => true,
         Format::Native | Format::Table => options.keyed == Some(true) && !options.mapping.is_complete,
         Format::Porcupine if options.mapping.is_complete && options.keyed != Some(true) => {
             options.mapping.needs_all_records()

@@ -29,7 +29,7 @@ impl Known {
         text.as_bytes().chunks(WIDTH).filter_map(Self::new)
     }
 
-    /// The number of bytes. It is 0 for the default, which has no text.
+    /// The number of bytes. It is 0 for the default, which stands everywhere.
     #[inline]
     pub(crate) fn len(&self) -> usize {
         self.length

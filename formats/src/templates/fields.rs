@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// The number of the record itself, whose inner fields are its cells.
 pub(super) const RECORD: u8 = 0;
 
-/// A number fits a byte, and the last one is reserved for [`Key`](super::Key). Nested fields leave room for later cells.
+/// A number fits a byte. Nested fields leave room for later cells.
 const MOST: usize = u8::MAX as usize;
 const MOST_NESTED: usize = 192;
 
@@ -79,7 +79,7 @@ impl Fields {
         let numbers = &self.get(outer).inner;
         let has_name = |&place: &usize| {
             let field = self.get(numbers[place]);
-            field.is_item == inner.is_item && is_same(&field.name, inner.name)
+            field.is_item == inner.is_item && *field.name == *inner.name
         };
         let place = (*next..numbers.len()).chain(0..*next).find(has_name)?;
         *next = place + 1;
@@ -148,22 +148,21 @@ impl Field {
     }
 }
 
-/// Names are short, so this is faster than a call of the library.
-#[inline]
-fn is_same(one: &str, other: &str) -> bool {
-    one.len() == other.len() && one.bytes().zip(other.bytes()).all(|(one, other)| one == other)
-}
-
 pub(super) fn is_empty(collection: &str) -> bool {
     collection[1..].trim_ascii_start().starts_with([']', '}'])
 }
 
-/// Whether a list has two items, and neither is a collection.
+/// Whether a list has two items that are no collections, or a key and such a pair.
 fn is_pair(list: &str) -> bool {
-    let mut scanner = Scanner::new(&list[1..]);
-    let mut has_scalar_before =
-        |end| !matches!(scanner.peek(), Some(b'[' | b'{')) && scanner.token().is_ok() && scanner.take(end);
-    has_scalar_before(b',') && has_scalar_before(b']')
+    let mut scanner = Scanner::inside(list);
+    let has_scalar = |scanner: &mut Scanner<'_>| !matches!(scanner.peek(), Some(b'[' | b'{')) && scanner.token().is_ok();
+    if !has_scalar(&mut scanner) || !scanner.take(b',') {
+        return false;
+    }
+    if scanner.take(b'[') {
+        return has_scalar(&mut scanner) && scanner.take(b',') && has_scalar(&mut scanner) && scanner.take(b']') && scanner.take(b']');
+    }
+    has_scalar(&mut scanner) && scanner.take(b']')
 }
 
 /// The members or the items of a valid collection. `None` stands for an item that has no name.

@@ -7,12 +7,6 @@ use crate::json::Token;
 use crate::record::{RawRecord, recycle};
 use std::sync::Arc;
 
-/// No field has this number. It stands before a fact about the last piece of data.
-const FACT: u8 = u8::MAX;
-
-/// UTF-8 does not have this byte.
-const END_OF_WORD: u8 = 0xfe;
-
 /// A record with longer words is not worth a template.
 const LONGEST: usize = 1 << 10;
 
@@ -21,16 +15,20 @@ const LONGEST: usize = 1 << 10;
 pub(crate) struct Key<'a> {
     bytes: Vec<u8>,
     pub(crate) data: Vec<Token<'a>>,
-    /// The pieces of data that a mapping may compare with each other.
-    compared: Vec<Compared>,
+    /// The places of the data that a mapping may compare with others, each with its group.
+    compared: Vec<(usize, u8)>,
     /// The collections that were entered.
     entered: Vec<u8>,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Compared {
-    group: u8,
-    place: u8,
+/// All that a template says about a piece of data.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Class {
+    pub(crate) sort: Sort,
+    /// Which of the parts that rules look for it has, one bit each.
+    parts: u8,
+    /// The place of an earlier piece of data that it equals, as a result may equal its argument.
+    pub(crate) same_as: Option<u8>,
 }
 
 /// A value of a record that is not entered.
@@ -43,12 +41,13 @@ pub(crate) struct Leaf<'a> {
     pub(crate) cell: usize,
     pub(crate) is_nested: bool,
     pub(crate) token: Token<'a>,
-    /// Its position, if its cell stands in the text of the record as JSON.
+    /// The position of its cell, and its own if that cell stands in the text of the record as JSON.
+    pub(super) cell_at: usize,
     pub(crate) at: usize,
     /// `None` unless it is data.
-    pub(crate) sort: Option<Sort>,
-    /// The place of the earlier piece of data that it equals in all records of the template.
-    pub(crate) same_as: Option<usize>,
+    pub(crate) class: Option<Class>,
+    /// The places of the earlier data that it was compared with, one bit each.
+    pub(super) compared: u32,
     /// The texts that rules look for in it, and find.
     pub(crate) parts: Vec<Box<str>>,
 }
@@ -59,14 +58,34 @@ struct Position {
     field: u8,
     cell: usize,
     is_nested: bool,
+    cell_at: usize,
     at: usize,
 }
 
 /// What a value has added to a key.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Added {
-    sort: Option<Sort>,
-    same_as: Option<u8>,
+struct Added {
+    class: Option<Class>,
+    compared: u32,
+}
+
+impl Class {
+    /// `None` for a word. `compared` has a bit for each piece of the earlier `data` that it may equal.
+    #[inline(always)]
+    pub(super) fn of(token: Token<'_>, field: &Field, compared: u32, data: &[Token<'_>]) -> Option<Self> {
+        let description = &field.description;
+        let mut class = Self { sort: description.sort(token)?, parts: 0, same_as: None };
+        if let Token::Text(text) = token {
+            for part in &description.parts {
+                class.parts = class.parts << 1 | u8::from(text.contains(&**part));
+            }
+        }
+        if compared != 0 {
+            let is_same = |&place: &u8| compared >> place & 1 == 1 && have_one_value(data[usize::from(place)], token);
+            class.same_as = (0..=compared.ilog2() as u8).find(is_same);
+        }
+        Some(class)
+    }
 }
 
 impl<'a> Key<'a> {
@@ -79,13 +98,6 @@ impl<'a> Key<'a> {
     #[inline]
     pub(super) fn bytes(&self) -> &[u8] {
         &self.bytes
-    }
-
-    #[inline]
-    pub(super) fn clear(&mut self) {
-        self.bytes.clear();
-        self.data.clear();
-        self.compared.clear();
     }
 
     /// Becomes the key of a record. `None` if a field is not known yet.
@@ -107,9 +119,10 @@ impl<'a> Key<'a> {
                 cell: position.cell,
                 is_nested: position.is_nested,
                 token: description.spelled(token),
+                cell_at: position.cell_at,
                 at: position.at,
-                sort: added.sort,
-                same_as: added.same_as.map(usize::from),
+                class: added.class,
+                compared: added.compared,
                 parts: description.parts.iter().filter(is_found).cloned().collect(),
             });
         })?;
@@ -123,7 +136,9 @@ impl<'a> Key<'a> {
         fields: &Fields,
         visit: &mut impl FnMut(Position, Token<'a>, Added),
     ) -> Option<()> {
-        self.clear();
+        self.bytes.clear();
+        self.data.clear();
+        self.compared.clear();
         self.entered.clear();
 
         let mut next = 0;
@@ -131,11 +146,11 @@ impl<'a> Key<'a> {
         for (place, cell) in cells.enumerate() {
             let inner = Inner { name: cell.name, is_item: false, token: cell.value, at: cell.at };
             let field = fields.find(RECORD, &inner, &mut next)?;
-            let position = Position { field, cell: place, is_nested: false, at: cell.at };
+            let position = Position { field, cell: place, is_nested: false, cell_at: cell.at, at: cell.at };
 
             match fields.get(field).entered(cell.value) {
                 Some(collection) => self.enter(position, collection, fields, visit)?,
-                None => visit(position, cell.value, self.add(field, fields.get(field), cell.value)),
+                None => visit(position, cell.value, self.add(field, fields.get(field), cell.value)?),
             }
         }
         Some(())
@@ -159,73 +174,44 @@ impl<'a> Key<'a> {
         for inner in inner_values(collection) {
             let inner = inner?;
             let field = fields.find(outer.field, &inner, &mut next)?;
-            let position = Position { field, cell: outer.cell, is_nested: true, at: outer.at + inner.at };
+            let position = Position { field, is_nested: true, at: outer.at + inner.at, ..outer };
 
             match fields.get(field).entered(inner.token) {
                 Some(nested) => self.enter(position, nested, fields, visit)?,
-                None => visit(position, inner.token, self.add(field, fields.get(field), inner.token)),
+                None => visit(position, inner.token, self.add(field, fields.get(field), inner.token)?),
             }
         }
         Some(())
     }
 
-    /// Adds a leaf.
+    /// Adds a leaf. `None` if it would have to be compared with too much data.
     #[inline(always)]
-    pub(super) fn add(&mut self, number: u8, field: &Field, token: Token<'a>) -> Added {
+    fn add(&mut self, number: u8, field: &Field, token: Token<'a>) -> Option<Added> {
         let description = &field.description;
+        self.bytes.push(number);
         if description.role == Role::Ignored {
-            self.bytes.push(number);
-            return Added::default();
+            return Some(Added::default());
         }
 
+        let mut compared = 0;
+        for &(place, _) in self.compared.iter().filter(|(_, group)| description.group.is_some_and(|own| own != *group)) {
+            compared |= 1_u32.checked_shl(place as u32)?;
+        }
         let token = description.spelled(token);
-        let Some(sort) = description.sort(token) else {
-            self.add_word(number, token);
-            return Added::default();
+        let Some(class) = Class::of(token, field, compared, &self.data) else {
+            token.encode(&mut self.bytes);
+            return Some(Added::default());
         };
-        self.bytes.extend_from_slice(&[number, sort as u8]);
+
+        self.bytes.push(class.sort as u8);
+        if compared != 0 || !description.parts.is_empty() {
+            self.bytes.extend([class.parts, class.same_as.unwrap_or(u8::MAX)]);
+        }
+        if let Some(group) = description.group {
+            self.compared.push((self.data.len(), group));
+        }
         self.data.push(token);
-
-        if let Token::Text(text) = token {
-            for part in &description.parts {
-                self.bytes.extend_from_slice(&[FACT, u8::from(text.contains(&**part))]);
-            }
-        }
-        let same_as = description.group.and_then(|group| self.compare(group, token));
-        Added { sort: Some(sort), same_as }
-    }
-
-    #[inline(always)]
-    fn add_word(&mut self, number: u8, token: Token<'_>) {
-        match token {
-            Token::Absent | Token::Null => self.bytes.extend_from_slice(&[number, b'n']),
-            Token::Bool(bool) => self.bytes.extend_from_slice(&[number, if bool { b'y' } else { b'f' }]),
-            Token::Int(int) => {
-                self.bytes.extend_from_slice(&[number, b'i']);
-                self.bytes.extend_from_slice(&int.to_le_bytes());
-            }
-            Token::Text(text) | Token::Raw(text) => {
-                let variant = if matches!(token, Token::Text(_)) { b't' } else { b'r' };
-                self.bytes.extend_from_slice(&[number, variant]);
-                self.bytes.extend_from_slice(text.as_bytes());
-                self.bytes.push(END_OF_WORD);
-            }
-        }
-    }
-
-    /// Notes whether the last piece of data equals one of another group, as a result may equal its argument.
-    #[inline]
-    fn compare(&mut self, group: u8, token: Token<'_>) -> Option<u8> {
-        let is_same = |earlier: &&Compared| {
-            earlier.group != group && have_one_value(self.data[usize::from(earlier.place)], token)
-        };
-        let same_as = self.compared.iter().find(is_same).map(|earlier| earlier.place);
-        if let Some(place) = same_as {
-            self.bytes.extend_from_slice(&[FACT, FACT, place]);
-        }
-
-        self.compared.push(Compared { group, place: (self.data.len() - 1) as u8 });
-        same_as
+        Some(Added { class: Some(class), compared })
     }
 }
 

@@ -1,83 +1,130 @@
-//! Reads a line of JSON by comparing it with earlier lines.
+//! Finds the template of a line without scanning it, by comparing it with earlier lines.
 //!
-//! A program writes all its lines alike: names, quotes and blanks repeat byte by byte, and only the values differ. So the text between
-//! the leaves of a line is kept, and the next line is compared with it, sixteen bytes at a time. Layouts that begin alike share the
-//! nodes of a tree, so no value is read twice:
+//! A program writes all its lines alike: names, words and blanks repeat byte by byte, and only the data differ. So the text between the
+//! data of a line is kept, and the next line is compared with it, sixteen bytes at a time. Layouts that begin alike share the nodes of a
+//! tree, so no value is read twice. Each path ends at a template:
 //!
 //! ```text
-//! {"process": ▪ ,"f": ▪ ,"value": ▪ ,"start": ▪ ,"end": ▪ }
-//!                     │                       └ ,"outcome": ▪ }
-//!                     └ ,"value":[ ▪ , ▪ ],"start": ▪ ,"end": ▪ }
+//! {"process": integer ,"f":"write","value": integer ,"start": integer ,"end": integer }
+//!                     ├ ,"f":"read","value":null,"start": integer ,"end": integer }
+//!                     └ ,"f":"read","value": integer ,"start": integer ,"end": integer }
 //! ```
+//!
+//! The rows of a data frame have no text. There, each node stands for a cell.
+
+mod path;
 
 use super::fields::Fields;
-use super::key::{Key, Leaf};
+use super::key::{Class, Leaf};
 use crate::glance::Glance;
-use crate::json::Scanner;
+use crate::json::{Cell, Token};
+use crate::record::{RawRecord, Syntax};
 use crate::scan::Known;
+use std::ops::Range;
+use tribunal_history::history::Datum;
 
-/// Lines that would need more nodes are scanned.
-const MOST: usize = 1 << 14;
+/// A record with more data has no layout.
+pub(crate) const MOST_DATA: usize = 32;
+
+/// Records that would need more nodes, or more alternatives to one node, are scanned.
+const MOST_NODES: usize = 1 << 16;
+const MOST_ALTERNATIVES: usize = 48;
 
 /// The number of no node.
 const NONE: u32 = u32::MAX;
 
-/// The first node is the root.
 #[derive(Default, Debug)]
-pub(super) struct Layouts(Vec<Node>);
+pub(super) struct Layouts {
+    syntax: Syntax,
+    /// The first is the root.
+    nodes: Vec<Node>,
+}
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct Node {
     text: Known,
     then: Step,
-    /// The node to go on with if the line fits this one, and the one to try if it does not.
+    /// The place among the data that its value gets.
+    place: u8,
+    /// The node to go on with if a record fits this one, and the one to try if it does not.
     next: u32,
     other: u32,
 }
 
-/// What follows a known text.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// What follows a known text. No value fits two steps, so the search never goes back.
+#[derive(Clone, PartialEq, Debug)]
 enum Step {
     MoreText,
-    /// A value of the field with this number.
-    Scalar(u8),
-    Collection(u8),
-    LineEnd,
+    /// An integer of at least this size, or a string that is no word. Nothing more need be asked about these.
+    Integer(i64),
+    Text,
+    /// Any other piece of data.
+    Data(Box<Expected>),
+    /// Any value.
+    Skip,
+    /// A cell of a data frame: without a value, or with this word.
+    Absent,
+    Word(Box<Datum>),
+    /// The end of a record, with the number of its template.
+    End(u32),
+}
+
+#[derive(Clone, PartialEq, Debug)]
+struct Expected {
+    field: u8,
+    class: Class,
+    /// The places of the earlier data that it is compared with, one bit each.
+    compared: u32,
+}
+
+/// A record that was recognised.
+pub(super) struct Match {
+    pub(super) template: u32,
+    /// How many pieces of data it has.
+    pub(super) count: usize,
+    /// The bytes of a line, from its first that is no blank to its line end.
+    pub(super) bytes: Range<usize>,
 }
 
 impl Layouts {
-    /// Reads the line at the start of `bytes` into a key, and returns its length with the line end.
+    /// Reads the line at the start of `bytes`.
     #[inline(always)]
-    pub(super) fn read<'a>(&self, bytes: &'a [u8], fields: &Fields, key: &mut Key<'a>) -> Option<usize> {
-        key.clear();
+    pub(super) fn read<'a>(&self, bytes: &'a [u8], fields: &Fields, data: &mut [Token<'a>; MOST_DATA]) -> Option<Match> {
+        // The maps in a list are indented.
+        let start = if self.syntax == Syntax::EdnLine { bytes.iter().position(|&byte| byte != b' ')? } else { 0 };
+        let mut at = start;
         let mut number = 0;
-        let mut at = 0;
 
         loop {
-            let node = self.0.get(number as usize)?;
+            let node = self.nodes.get(number as usize)?;
             number = node.other;
             if !node.text.stands(bytes, at) {
                 continue;
             }
 
             let mut glance = Glance { bytes, at: at + node.text.len() };
-            match node.then {
-                Step::MoreText => {}
-                Step::Scalar(field) => {
-                    let Some(token) = glance.json_scalar() else { continue };
-                    key.add(field, fields.get(field), token);
-                }
-                Step::Collection(field) => {
-                    let token = glance.json_collection();
-                    let Some(token) = token.filter(|&token| fields.get(field).entered(token).is_none()) else {
-                        continue;
-                    };
-                    key.add(field, fields.get(field), token);
-                }
-                Step::LineEnd => match bytes[glance.at..] {
-                    [b'\n', ..] => return Some(glance.at + 1),
-                    [b'\r', b'\n', ..] => return Some(glance.at + 2),
+            let place = usize::from(node.place) % MOST_DATA;
+            match &node.then {
+                &Step::Integer(least) => match glance.integer() {
+                    Some(int) if (least..i64::MAX).contains(&int) => data[place] = Token::Int(int),
                     _ => continue,
+                },
+                Step::Text => match glance.usual_text(self.syntax) {
+                    Some(text) if is_usual(text) => data[place] = Token::Text(text),
+                    _ => continue,
+                },
+                Step::MoreText => {}
+                &Step::End(template) => {
+                    let end = match bytes[glance.at..] {
+                        [b'\n', ..] => glance.at + 1,
+                        [b'\r', b'\n', ..] => glance.at + 2,
+                        _ => continue,
+                    };
+                    return Some(Match { template, count: node.place.into(), bytes: start..end });
+                }
+                step => match self.read_any(step, glance, fields, data, place) {
+                    Some(end) => glance.at = end,
+                    None => continue,
                 },
             }
             at = glance.at;
@@ -85,77 +132,163 @@ impl Layouts {
         }
     }
 
-    /// Adds the layout of a valid line.
-    pub(super) fn add(&mut self, line: &str, leaves: &[Leaf<'_>]) {
-        let Some(path) = path(line, leaves).filter(|path| self.0.len() + path.len() <= MOST) else { return };
-
-        let mut first = if self.0.is_empty() { NONE } else { 0 };
-        let mut parent: Option<u32> = None;
-        for node in path {
-            let number = self.find(first, &node).unwrap_or_else(|| self.insert(parent, first, node));
-            parent = Some(number);
-            first = self.0[number as usize].next;
+    /// Takes a step that is not worth a place in the loop, and returns where its value ends.
+    #[inline(never)]
+    fn read_any<'a>(
+        &self,
+        step: &Step,
+        mut glance: Glance<'a>,
+        fields: &Fields,
+        data: &mut [Token<'a>; MOST_DATA],
+        place: usize,
+    ) -> Option<usize> {
+        let start = glance;
+        let token = glance.token(self.syntax)?;
+        if let Step::Data(expected) = step {
+            let token = expected.accept(token, fields, data)?;
+            if expected.shortcut(token, fields, || start.is_usual(self.syntax)).is_some() {
+                return None;
+            }
+            data[place] = token;
         }
+        Some(glance.at)
     }
 
-    /// Looks for a node among `first` and its alternatives.
-    fn find(&self, first: u32, wanted: &Node) -> Option<u32> {
-        let mut number = first;
+    /// Reads the row of a data frame.
+    #[inline]
+    pub(super) fn read_cells<'a>(&self, cells: &[Cell<'a>], fields: &Fields, data: &mut [Token<'a>; MOST_DATA]) -> Option<Match> {
+        if self.syntax != Syntax::Columns {
+            return None;
+        }
+        let mut column = 0;
+        let mut number = 0;
         loop {
-            let node = self.0.get(number as usize)?;
-            if node.text == wanted.text && node.then == wanted.then {
-                return Some(number);
+            let node = self.nodes.get(number as usize)?;
+            let mut token = cells.get(column).map(|cell| cell.value);
+            let fits = match (&node.then, token) {
+                (&Step::Integer(least), Some(Token::Int(int))) => (least..i64::MAX).contains(&int),
+                (Step::Text, Some(Token::Text(text))) => is_usual(text) && starts_as_word(text),
+                (Step::Word(word), Some(token)) => Token::of_scalar(word) == Some(token),
+                (Step::Absent, Some(Token::Absent)) => true,
+                (_, Some(Token::Absent)) => false,
+                (Step::Skip, Some(_)) => true,
+                (Step::Data(expected), Some(found)) => {
+                    token = expected.accept(found, fields, data);
+                    token.is_some_and(|token| expected.shortcut(token, fields, || is_usual_cell(token)).is_none())
+                }
+                (&Step::End(template), None) => return Some(Match { template, count: node.place.into(), bytes: 0..0 }),
+                _ => false,
+            };
+
+            number = if fits { node.next } else { node.other };
+            if let Some(token) = token.filter(|_| fits) {
+                // A later piece of data replaces any other value.
+                data[usize::from(node.place) % MOST_DATA] = token;
+                column += 1;
             }
-            number = node.other;
         }
     }
 
-    /// Adds an alternative to `first`, and returns its number.
-    fn insert(&mut self, parent: Option<u32>, first: u32, mut node: Node) -> u32 {
-        let added = self.0.len() as u32;
-        if first == NONE {
-            if let Some(parent) = parent {
-                self.0[parent as usize].next = added;
+    /// The number of its nodes.
+    pub(super) fn len(&self) -> usize {
+        self.nodes.len()
+    }
+
+    /// Adds the layout of a valid record, if its syntax has layouts.
+    pub(super) fn add(&mut self, record: &RawRecord<'_>, leaves: &[Leaf<'_>], fields: &Fields, template: u32) {
+        let Some(path) = path::nodes(record, leaves, fields, template) else { return };
+        if self.nodes.len() + path.len() > MOST_NODES || (!self.nodes.is_empty() && self.syntax != record.syntax) {
+            return;
+        }
+        self.syntax = record.syntax;
+
+        let mut first = if self.nodes.is_empty() { NONE } else { 0 };
+        let mut parent = None;
+        for node in path {
+            let alternatives = self.alternatives(first);
+            let is_same = |&&number: &&usize| self.nodes[number].text == node.text && self.nodes[number].then == node.then;
+            let number = match alternatives.iter().find(is_same) {
+                Some(&number) => number,
+                None if alternatives.len() == MOST_ALTERNATIVES => return,
+                None => self.insert(parent, &alternatives, node),
+            };
+            parent = Some(number);
+            first = self.nodes[number].next;
+        }
+    }
+
+    /// A node, and those that are tried after it.
+    fn alternatives(&self, first: u32) -> Vec<usize> {
+        let exists = |number: u32| (number != NONE).then_some(number as usize);
+        std::iter::successors(exists(first), |&number| exists(self.nodes[number].other)).collect()
+    }
+
+    /// Adds a node to the alternatives after a parent, and returns its number.
+    fn insert(&mut self, parent: Option<usize>, alternatives: &[usize], node: Node) -> usize {
+        let added = self.nodes.len();
+        self.nodes.push(node);
+
+        // Mere text may end inside a word, and so fit the first bytes of some data. It must come after all steps that read a value.
+        let is_text = |number: usize| self.nodes[number].then == Step::MoreText;
+        match (alternatives.iter().find(|&&number| is_text(number) && !is_text(added)), alternatives.last()) {
+            (Some(&text), _) => {
+                self.nodes[added].other = added as u32;
+                self.nodes.swap(text, added);
+                return text;
             }
-            self.0.push(node);
-            return added;
+            (None, Some(&last)) => self.nodes[last].other = added as u32,
+            (None, None) => {
+                if let Some(parent) = parent {
+                    self.nodes[parent].next = added as u32;
+                }
+            }
         }
-
-        // The first bytes of a collection may look like the text of a layout that enters it. Only this node can tell.
-        if matches!(node.then, Step::Collection(_)) {
-            node.other = added;
-            let displaced = std::mem::replace(&mut self.0[first as usize], node);
-            self.0.push(displaced);
-            return first;
-        }
-
-        let mut last = first as usize;
-        while self.0[last].other != NONE {
-            last = self.0[last].other as usize;
-        }
-        self.0[last].other = added;
-        self.0.push(node);
         added
     }
 }
 
-/// The nodes that read a line.
-fn path(line: &str, leaves: &[Leaf<'_>]) -> Option<Vec<Node>> {
-    let mut path = Vec::new();
-    let mut add = |text: &str, then: Step| {
-        let node = |text| Node { text, then: Step::MoreText, next: NONE, other: NONE };
-        path.extend(Known::pieces(text).map(node));
-        path.last_mut().map(|last| last.then = then)
-    };
-
-    let mut from = 0;
-    for leaf in leaves {
-        let mut value = Scanner::new(line.get(leaf.at..)?);
-        let is_collection = value.token().ok()?.is_collection();
-        let step = if is_collection { Step::Collection(leaf.field) } else { Step::Scalar(leaf.field) };
-        add(line.get(from..leaf.at)?, step)?;
-        from = leaf.at + value.at();
+impl Expected {
+    /// The piece of data in a value, if it is of the expected class.
+    #[inline]
+    fn accept<'a>(&self, token: Token<'a>, fields: &Fields, data: &[Token<'_>]) -> Option<Token<'a>> {
+        let field = fields.get(self.field);
+        let token = field.description.spelled(token);
+        let is_expected = field.entered(token).is_none() && Class::of(token, field, self.compared, data) == Some(self.class);
+        is_expected.then_some(token)
     }
-    add(&line[from..], Step::LineEnd)?;
-    Some(path)
+
+    /// The faster step that takes this piece of data. `is_usual` says whether it is spelled as such a step reads it.
+    #[inline]
+    fn shortcut(&self, token: Token<'_>, fields: &Fields, is_usual: impl FnOnce() -> bool) -> Option<Step> {
+        let description = &fields.get(self.field).description;
+        let step = match token {
+            Token::Int(int) => description.least_plain_integer.filter(|&least| (least..i64::MAX).contains(&int)).map(Step::Integer),
+            Token::Text(_) => description.has_plain_texts.then_some(Step::Text),
+            _ => None,
+        };
+        step.filter(|_| self.compared == 0 && is_usual())
+    }
+}
+
+/// Whether a string is data in a field [with plain texts](super::roles::Description::has_plain_texts).
+#[inline(always)]
+fn is_usual(text: &str) -> bool {
+    !text.is_empty() && text != "nemesis"
+}
+
+/// Whether a string is none of Python's collections.
+#[inline(always)]
+fn starts_as_word(text: &str) -> bool {
+    !matches!(text.as_bytes(), [b'[' | b'{' | b'(', ..])
+}
+
+fn is_usual_cell(token: Token<'_>) -> bool {
+    !matches!(token, Token::Text(text) if !starts_as_word(text))
+}
+
+impl Glance<'_> {
+    /// Whether [`Step::Integer`] or [`Step::Text`] can read the next value.
+    fn is_usual(self, syntax: Syntax) -> bool {
+        { self }.integer().is_some() || { self }.usual_text(syntax).is_some()
+    }
 }

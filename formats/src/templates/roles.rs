@@ -45,8 +45,12 @@ pub(super) struct Description {
     pub(super) collections: Collections,
     /// A number in it keeps its spelling.
     pub(super) is_name: bool,
-    /// The role alone decides about its integers and strings.
-    pub(super) is_plain: bool,
+    /// All integers from this one on are data of one sort, except for the greatest.
+    pub(super) least_plain_integer: Option<i64>,
+    /// So are all strings, except for the empty one, `nemesis`, and those in brackets in a table.
+    pub(super) has_plain_texts: bool,
+    /// The mapping ignores it, but it is kept for a survey, or for the text of its record.
+    pub(super) is_spare: bool,
     /// Rules look at its value. They list these values, and look for these parts.
     pub(super) is_tested: bool,
     pub(super) listed_integers: FxHashSet<i64>,
@@ -73,7 +77,9 @@ impl Description {
             role: Role::Word,
             collections: Collections::default(),
             is_name: false,
-            is_plain: false,
+            least_plain_integer: None,
+            has_plain_texts: false,
+            is_spare: false,
             is_tested: false,
             listed_integers: FxHashSet::default(),
             listed_texts: FxHashSet::default(),
@@ -98,13 +104,10 @@ impl Description {
         let mut description = Self::word(purpose);
         description.aliases = inherited_aliases(path, outer);
         match purpose {
-            Purpose::Mapping { is_table } => {
-                description.describe_for_mapping(number, path, outer, options);
-                let has_special_strings = description.may_confirm || description.is_unquoted || is_table;
-                description.is_plain = !description.is_tested && !has_special_strings;
-            }
+            Purpose::Mapping { .. } => description.describe_for_mapping(number, path, outer, options),
             Purpose::Inference | Purpose::Survey => description.describe_for_inference(path, outer, &options.mapping),
         }
+        description.find_plain_data();
         description
     }
 
@@ -247,6 +250,9 @@ impl Description {
             }
         }
 
+        if self.parts.len() > u8::BITS as usize {
+            self.role = Role::Word;
+        }
         if self.is_tested && sees_inside {
             self.collections = Collections::default();
             // A key of several fields is such a collection.
@@ -281,9 +287,9 @@ impl Description {
         self.role = match (member, word(path)) {
             _ if is_word => Role::Word,
             _ if is_placed_id => Role::Name(Member::Id),
+            (None, _) if mapping.ignores(path) && placed.is_none() => Role::Unused,
             (None | Some(Member::StartTs), Some(Word::Clock(..) | Word::Lasts)) => Role::Time,
             (None, _) if is_duration => Role::Time,
-            (None, _) if mapping.ignores(path) && placed.is_none() => Role::Unused,
             (None, None) if !is_error(path, mapping) => Role::Unused,
             (Some(member), _) if is_data_for_inference(member) => Role::of_member(member),
             _ => Role::Word,
@@ -296,6 +302,7 @@ impl Description {
         self.collections.enters_objects = has_path && !is_tested && !is_compared && !is_error(path, mapping);
         self.collections.enters_pairs = has_path && self.role == Role::Value(Member::Value);
 
+        self.is_spare = self.role == Role::Unused && mapping.ignores(path) && placed.is_none();
         self.is_name = is_name(path, mapping);
         self.is_of_results = outer.is_some_and(|outer| outer.is_of_results) || member == Some(Member::Result);
         self.aliases.extend(member.filter(|_| outer.is_none()).map(|member| member.name().to_owned()));

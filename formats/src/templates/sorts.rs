@@ -11,7 +11,7 @@ use crate::survey::token_may_be_word;
 use crate::words::answers::{mentions_error, status, tells};
 use tribunal_history::history::Datum;
 
-/// All that a template says about a piece of data.
+/// The kind of a piece of data.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sort {
     Integer,
@@ -32,7 +32,31 @@ pub(crate) enum Sort {
     Object,
 }
 
+/// No integer from this one on is a status of HTTP.
+const ABOVE_STATUSES: i64 = 1000;
+
 impl Description {
+    /// Finds the data that needs no [closer look](Self::sort).
+    pub(super) fn find_plain_data(&mut self) {
+        if matches!(self.role, Role::Word | Role::Ignored) {
+            return;
+        }
+
+        let is_for_mapping = matches!(self.purpose, Purpose::Mapping { .. });
+        let least = match self.role {
+            Role::Value(Member::Result) if !is_for_mapping => ABOVE_STATUSES,
+            _ if self.purpose == Purpose::Survey => ABOVE_STATUSES,
+            Role::Value(_) => 2,
+            Role::Name(Member::Key | Member::Lock) if !is_for_mapping => 1,
+            _ => 0,
+        };
+        let above_listed = self.listed_integers.iter().map(|listed| listed.saturating_add(1)).max();
+        self.least_plain_integer = self.parts.is_empty().then(|| least.max(above_listed.unwrap_or(0)));
+
+        let has_special_texts = self.is_tested || self.may_confirm || self.is_unquoted || self.role == Role::Time;
+        self.has_plain_texts = is_for_mapping && !has_special_texts;
+    }
+
     /// A number that is a name keeps its spelling.
     #[inline(always)]
     pub(super) fn spelled<'a>(&self, token: Token<'a>) -> Token<'a> {
@@ -48,8 +72,7 @@ impl Description {
             (Role::Value(_), Token::Int(0 | 1)) => None,
             // This is the end of a call that never returned.
             (Role::Time, Token::Int(i64::MAX)) => None,
-            (_, Token::Int(_)) if self.is_plain => Some(Sort::Integer),
-            (_, Token::Text(text)) if self.is_plain => self.is_data(text).then_some(Sort::Text),
+            (_, Token::Int(int)) if self.least_plain_integer.is_some_and(|least| int >= least) => Some(Sort::Integer),
             _ => self.sort_in_full(token),
         }
     }
@@ -57,8 +80,12 @@ impl Description {
     fn sort_in_full(&self, token: Token<'_>) -> Option<Sort> {
         match self.purpose {
             Purpose::Mapping { is_table } => self.sort_for_mapping(token, is_table),
-            Purpose::Inference => self.role.sort_for_inference(token),
-            Purpose::Survey => self.role.sort_for_inference(token).filter(|_| !token_may_be_word(token)),
+            Purpose::Survey if token_may_be_word(token) => None,
+            Purpose::Inference | Purpose::Survey => match token {
+                Token::Text(_) if self.is_spare => Some(Sort::Text),
+                Token::Raw(list) if self.is_spare && list.starts_with('[') => Some(Sort::FlatList),
+                _ => self.role.sort_for_inference(token),
+            },
         }
     }
 
@@ -128,6 +155,8 @@ impl Role {
             },
             (Self::Value(Member::Result), Token::Int(code)) if status(code).is_some() => Some(Sort::Status),
             (Self::Name(Member::Index), Token::Int(JEPSEN_NONE)) => None,
+            // Go writes these where a response does not repeat its key.
+            (Self::Name(Member::Key | Member::Lock), Token::Int(0) | Token::Text("")) => None,
             (_, Token::Int(_)) => Some(Sort::Integer),
             (_, Token::Text(text)) => self.sort_of_string(text),
             (_, Token::Raw(raw)) => {

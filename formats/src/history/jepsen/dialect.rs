@@ -36,6 +36,11 @@ pub(super) trait Dialect {
         None
     }
 
+    /// Whether the events in a list need no commas between them.
+    fn is_comma_optional(&self) -> bool {
+        false
+    }
+
     /// Its steps, if it is a transaction.
     fn steps(&self) -> &[Access] {
         &[]

@@ -80,6 +80,10 @@ impl Dialect for Edn {
         Some((start, start + length, event))
     }
 
+    fn is_comma_optional(&self) -> bool {
+        true
+    }
+
     fn steps(&self) -> &[Access] {
         &self.steps
     }

@@ -34,7 +34,7 @@ pub(super) fn read(
     mut dialect: impl Dialect,
     mut mapper: Mapper<'_>,
 ) -> Result<(), FormatError> {
-    let piece = if source.options.parsers() > 1 { PIECE } else { usize::MAX };
+    let piece = if source.options.parsers() > 1 && mapper.told.is_none() { PIECE } else { usize::MAX };
     let events = events(input, source.name, &mut dialect, &mut mapper, piece);
     super::deliver(source, sink, events, mapper)
 }
@@ -122,6 +122,10 @@ pub(super) fn events(
                 }
                 if place == Place::Before {
                     place = Place::Bare;
+                }
+                // In an array of JSON, commas stand between the events.
+                if place == Place::Bare || dialect.is_comma_optional() {
+                    mapper.tell_known_lines(input);
                 }
             }
             Ok(Step::Open(length)) if place == Place::Before => {

@@ -6,11 +6,23 @@ use crate::edn::{Lexer, Members};
 use crate::error::FormatError;
 use crate::event::{Event, Name};
 use crate::format::Format;
+use crate::input::Input;
 use crate::json::object;
-use crate::record::RawRecord;
+use crate::record::{RawRecord, Syntax};
+use crate::usage::hold_known_lines;
 use tribunal_history::history::Datum;
 
 impl Mapper<'_> {
+    /// Holds the events on the next lines, as long as their layouts are known.
+    pub(super) fn tell_known_lines(&mut self, input: &mut Input<'_>) {
+        if let Some(told) = &mut self.told
+            && input.pass_line_end()
+        {
+            let taken = hold_known_lines(told, input, self.source.options);
+            input.pass_lines(taken.bytes, taken.lines);
+        }
+    }
+
     /// Holds an event.
     ///
     /// # Errors
@@ -32,8 +44,13 @@ impl Mapper<'_> {
             }
         };
 
-        let record = RawRecord { line: event.place.line, offset: event.offset, text: &text, cells: &cells };
-        told.hold(&record, false, options).map_err(|fault| fault.error(self.source.name, record.line, 0, &text))
+        let syntax = match self.source.format {
+            Format::JepsenEdn => Syntax::EdnLine,
+            Format::JepsenJson => Syntax::JsonLine,
+            _ => Syntax::Other,
+        };
+        let record = RawRecord::new(event.place.line, event.offset, &text, &cells).written_as(syntax);
+        told.hold(&record, options).map_err(|fault| fault.error(self.source.name, record.line, 0, &text))
     }
 }
 

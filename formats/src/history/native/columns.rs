@@ -38,7 +38,7 @@ use crate::json::{self, Token, typed};
 use crate::ledger;
 use crate::mapping::TXN;
 use crate::names::{self, Verb};
-use crate::record::{RawRecord, recycle};
+use crate::record::{RawRecord, Syntax, recycle};
 use crate::recording::{Mode, Recording, Source};
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -263,7 +263,7 @@ impl<'s> Table<'s> {
         }
         if all.iter().any(|cell| !matches!(cell.value, Token::Absent)) {
             all.extend(null.map(|field| json::Cell { name: field.name(), value: Token::Null, at: 0 }));
-            self.draft.take(&RawRecord { line: number, offset: 0, text: "", cells: &all }, scratch);
+            self.draft.take(&RawRecord::new(number, 0, "", &all).written_as(Syntax::Columns), scratch);
         }
         *spare_cells = recycle(all);
 

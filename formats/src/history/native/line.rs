@@ -10,6 +10,8 @@ mod dropped;
 mod event;
 mod finish;
 mod impossible;
+mod items;
+mod names;
 mod order;
 mod records;
 mod repeats;
@@ -29,6 +31,7 @@ use crate::error::{Cause, FormatError};
 use crate::event::Form;
 use crate::format::{Format, NilRead};
 use crate::header::Header;
+use crate::json::object::members;
 use crate::ledger::Ledger;
 use crate::mapping::{Hint, REQUEST, Warning};
 use crate::notes::Notes;
@@ -39,7 +42,9 @@ use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Resolutions, Retries, Usage};
 use cache::Cache;
 use dropped::Dropped;
+use names::Names;
 use rustc_hash::FxHashMap;
+use std::collections::BTreeSet;
 use tribunal_history::advice::{Notice, at_line, say};
 use tribunal_history::history::orders::Doubt;
 use tribunal_history::history::{
@@ -108,6 +113,11 @@ pub(super) struct Draft<'s> {
     /// Which records it has dropped, and which of its places they have had, one bit each.
     dropped: Dropped,
     found_places: u64,
+    /// Some record has had the list that `each` names.
+    has_items: bool,
+    notes_on_mapping: BTreeSet<String>,
+    /// The names that consist of several pieces of data, by these pieces.
+    names: Names,
     /// The templates in the cache are known to follow the header of this history.
     has_checked_cache: bool,
     /// The units of the start and the duration in a line that is read by itself.
@@ -176,6 +186,9 @@ impl<'s> Draft<'s> {
             alone: (!is_together && source.options.rewrites()).then(usage),
             dropped: Dropped::default(),
             found_places: 0,
+            has_items: false,
+            notes_on_mapping: BTreeSet::new(),
+            names: Names::default(),
             has_checked_cache: false,
             interval_units: source
                 .options
@@ -323,10 +336,18 @@ impl<'s> Draft<'s> {
             return;
         }
         self.begun = true;
-        if self.makes_record(row.has(Field::Tribunal)) {
-            self.take_line_as_record(row, scratch);
-        } else {
+        if !self.makes_record(row.has(Field::Tribunal)) {
             self.take_standard(row, scratch);
+        } else {
+            let cells = match members(row.text) {
+                Ok(cells) => cells,
+                Err(fault) => return self.reject(fault.error(self.source.name, row.line, 0, row.text)),
+            };
+            let record = row.record(&cells);
+            if self.takes_items() {
+                return self.take_items(&record, scratch);
+            }
+            self.take_as_record(&record, scratch);
         }
         if !row.has(Field::Tribunal) {
             self.learn_line(row, scratch);
@@ -336,6 +357,12 @@ impl<'s> Draft<'s> {
     /// Processes one more record of another syntax.
     #[inline]
     pub(super) fn take(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) {
+        if self.takes_items() { self.take_items(record, scratch) } else { self.take_one(record, scratch) }
+    }
+
+    /// Processes a record that is no list of others.
+    #[inline]
+    fn take_one(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) {
         if self.error.is_some() || self.take_known(record, scratch).is_some() {
             return;
         }
@@ -343,7 +370,7 @@ impl<'s> Draft<'s> {
         self.begun = true;
         let is_header = record.cells.iter().any(|cell| cell.name == Field::Tribunal.name());
         if self.makes_record(is_header) {
-            self.take_as_record(record, false, scratch);
+            self.take_as_record(record, scratch);
         } else {
             let row = Row::of(self.source.name, record, &mut scratch.found);
             self.take_standard(&row, scratch);

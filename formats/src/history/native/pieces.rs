@@ -336,8 +336,7 @@ fn parse<'s>(
     scratch: &mut Scratch,
 ) -> Option<Parsed<'s>> {
     loop {
-        let taken = piece.take_known_lines(input.bytes(), input.place().line, input.offset(), scratch);
-        input.pass_lines(taken.bytes, taken.lines);
+        piece.take_known_lines(input, scratch);
         if piece.is_wrong() || piece.has_events() {
             return None;
         }

@@ -113,7 +113,7 @@ impl Plain {
             None if draft.is_custom() => return None,
             None => plain.take_arguments(draft, &mut members, &mut rest)?,
         }
-        if !members.standard.is_empty() || model.is_dropped() || (plain.named.is_some() && !rest.unused.is_empty()) {
+        if !members.standard.is_empty() || model.is_left_out() || (plain.named.is_some() && !rest.unused.is_empty()) {
             return None;
         }
 

@@ -10,7 +10,7 @@ pub(crate) use scanned::Scanned;
 use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
 use crate::names::Means;
-use crate::record::RawRecord;
+use crate::record::{RawRecord, Syntax};
 use std::borrow::Cow;
 use tribunal_history::history::{HistoryBuilder, Value};
 
@@ -162,7 +162,7 @@ impl<'a> Row<'a> {
 
     /// Makes a row from the cells that another scanner has found.
     pub(super) fn of(file: &'a str, record: &RawRecord<'a>, found: &mut Found) -> Self {
-        let RawRecord { line, offset, text, cells } = *record;
+        let RawRecord { line, offset, text, cells, .. } = *record;
         let mut row = Self::new(file, line, offset, text);
         found.clear();
         // A member with tribunal's own name has priority over one with another name for it.
@@ -208,6 +208,14 @@ impl<'a> Row<'a> {
             }
         }
         row
+    }
+
+    /// The record of a line of JSON that has these members.
+    pub(super) fn record<'c>(&self, cells: &'c [Cell<'c>]) -> RawRecord<'c>
+    where
+        'a: 'c,
+    {
+        RawRecord::new(self.line, self.offset, self.text, cells).written_as(Syntax::JsonLine)
     }
 
     /// Supplies a value for a missing member.

@@ -7,6 +7,7 @@
 use super::line::{Draft, Scratch};
 use super::row::{Row, Scanned};
 use crate::error::FormatError;
+use crate::input::Input;
 use crate::ledger::Site;
 use crate::order::events::SortedBy;
 use crate::record::RawRecord;
@@ -51,6 +52,12 @@ impl<'s> Rows<'s> {
     #[inline]
     pub(crate) fn take(&mut self, record: &RawRecord<'_>) {
         self.draft.take(record, &mut self.scratch);
+    }
+
+    /// Adds the records at the start of the input, which is at the start of a line, as long as their layouts are known.
+    #[inline]
+    pub(crate) fn take_known_lines(&mut self, input: &mut Input<'_>) {
+        self.draft.take_known_lines(input, &mut self.scratch);
     }
 
     /// Adds the next event of a client, and returns its operation.
@@ -153,7 +160,7 @@ mod tests {
                 found
             });
             let cells: Vec<_> = cells.collect();
-            rows.take(&RawRecord { line, offset: 0, text, cells: &cells });
+            rows.take(&RawRecord::new(line, 0, text, &cells));
         }
         let recording = rows.finish();
         let history = recording.history.unwrap();
@@ -170,7 +177,7 @@ mod tests {
         let mut rows = Rows::new(&source, "");
         let cell = |name, text, at| Cell { name, value: Token::of_cell(text), at };
         let cells = &[cell("process", "0", 0), cell("f", "shake", 2)];
-        rows.take(&RawRecord { line: 7, offset: 0, text: "0;shake", cells });
+        rows.take(&RawRecord::new(7, 0, "0;shake", cells));
         let error = rows.finish().history.unwrap_err();
         assert_eq!((error.line, error.column, error.found.as_str()), (7, 3, "`shake`"));
     }

@@ -9,8 +9,9 @@ use crate::names::{Called, Verb};
 use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
 use crate::templates::{Leaf, Role, Shape, Sort};
-use crate::usage::{self, Probe, Record, Usage};
+use crate::usage::{self, Alone, Probe, Record, Usage};
 use crate::words::answers::{finds_nothing, yes_or_no};
+use std::sync::atomic::AtomicBool;
 use tribunal_history::history::Function;
 
 /// A record in its standard form, without its data.
@@ -63,26 +64,25 @@ impl Template {
     ) -> Option<Self> {
         let mapping = &draft.source.options.mapping;
         let scanned = Usage::new(draft.source.options).record(raw, mapping).ok()?;
-        let data = Vec::from_iter(leaves.iter().filter(|leaf| leaf.sort.is_some()).map(|leaf| leaf.token));
+        let data = Vec::from_iter(leaves.iter().filter(|leaf| leaf.class.is_some()).map(|leaf| leaf.token));
 
-        let mut probe = Probe::new(&scanned, leaves)?;
-        let mut example = scanned.clone();
-        standardize(draft, &mut probe.record, called)?;
-        standardize(draft, &mut example, called)?;
-        let mut shapes = Vec::from_iter(probe.record.fields().map(|(_, _, value, _)| probe.shape(value)));
-        let mut model = probe.record;
+        let probe = Probe::new(&scanned, leaves)?;
+        let example = standardize(draft, scanned.clone(), called)?;
+        let mut model = standardize(draft, probe.record.clone(), called)?;
+        let mut shapes = Vec::from_iter(model.fields().map(|(_, _, value, _)| probe.shape(value)));
         if !predicts(&model, &shapes, &data, &example) || !is_uniform(draft, &model, leaves) {
             return None;
         }
 
-        let mut alarming = Probe::with_errors(&scanned, leaves)?.record;
-        standardize(draft, &mut alarming, called)?;
+        let alarming = standardize(draft, Probe::with_errors(&scanned, leaves)?.record, called)?;
         let suspicion = match (alarming.error(), alarming.failure().or(model.failure())) {
+            // A rule may look for the words of that error, and send the probe another way.
+            _ if !has_same_meaning(&alarming, &model) => Some(Stated::InOwnWords),
             (Some(_), _) => Some(Stated::InOwnWords),
             (None, failure) => failure.map(|_| Stated::Not),
         };
 
-        let is_converted = draft.converts_times() && !model.is_dropped();
+        let is_converted = draft.converts_times() && !model.is_left_out();
         let interval = if is_converted { Some(Interval::of(draft, &mut model, &mut shapes)?) } else { None };
 
         let present = raw.cells.iter().filter(|cell| cell.value != Token::Absent);
@@ -131,12 +131,14 @@ impl Interval {
     }
 }
 
-/// Does to a record what the general path does before it looks at the history.
-fn standardize(draft: &Draft<'_>, record: &mut Record, called: &mut Called) -> Option<()> {
+/// Does to a record what the general path does before it looks at the history. `None` for a batch, whose length may vary.
+fn standardize(draft: &Draft<'_>, mut record: Record, called: &mut Called) -> Option<Record> {
     if draft.is_mapped() {
         // The record itself has already asked for a second reading, if it needs one.
-        let source = Source { mode: Mode::Alone, ..draft.source };
-        return usage::map_alone(record, &source, draft.spec()).ok();
+        let unheard = AtomicBool::new(false);
+        let source = Source { mode: Mode::First(&unheard), ..draft.source };
+        let mut standard = Alone { source: &source, spec: draft.spec() }.standardize(record, &mut Vec::new()).ok()?;
+        return standard.pop().filter(|record| !record.is_of_batch());
     }
 
     let members = Vec::from_iter(record.fields().map(|(_, name, ..)| called.member(name)));
@@ -146,7 +148,7 @@ fn standardize(draft: &Draft<'_>, record: &mut Record, called: &mut Called) -> O
         }
         record.give_meaning(at, member);
     }
-    Some(())
+    Some(record)
 }
 
 /// Whether the standard form of the probe, filled with the data of a record, is the standard form of that record. It is not if the
@@ -154,29 +156,37 @@ fn standardize(draft: &Draft<'_>, record: &mut Record, called: &mut Called) -> O
 fn predicts(model: &Record, shapes: &[Shape], data: &[Token<'_>], example: &Record) -> bool {
     let predicted = model.fields().zip(shapes).map(|((member, name, ..), shape)| (member, name, shape.datum(data)));
     let found = example.fields().map(|(member, name, value, _)| (member, name, Some(value.clone())));
-    model.has_findings_of(example) && (model.is_dropped() && model.event().is_none() || predicted.eq(found))
+    model.has_findings_of(example) && (model.is_left_out() && model.event().is_none() || predicted.eq(found))
+}
+
+fn has_same_meaning(one: &Record, other: &Record) -> bool {
+    let words = |record: &Record| {
+        let is_word = |member| matches!(member, Some(Field::F | Field::Type | Field::Outcome | Field::Ok));
+        Vec::from_iter(record.fields().map(|(member, _, value, _)| (member, is_word(member).then(|| value.clone()))))
+    };
+    one.is_left_out() == other.is_left_out() && one.has_rules_of(other) && words(one) == words(other)
 }
 
 fn strings_beside_no(model: &Record, leaves: &[Leaf<'_>]) -> Vec<usize> {
     let says_no = |leaf: &Leaf<'_>| {
-        leaf.sort.is_none() && leaf.token.datum().is_ok_and(|word| yes_or_no(&word) == Some(false))
+        leaf.class.is_none() && leaf.token.datum().is_ok_and(|word| yes_or_no(&word) == Some(false))
     };
     if model.verb() == Some(Verb::Is(Function::Cas)) || !leaves.iter().any(says_no) {
         return Vec::new();
     }
 
-    let data = leaves.iter().filter(|leaf| leaf.sort.is_some()).enumerate();
-    let strings = data.filter(|(_, leaf)| matches!((leaf.role, leaf.sort), (Role::Value(_), Some(Sort::Text | Sort::Escaped))));
+    let data = leaves.iter().filter(|leaf| leaf.class.is_some()).enumerate();
+    let strings = data.filter(|(_, leaf)| matches!((leaf.role, leaf.class.map(|class| class.sort)), (Role::Value(_), Some(Sort::Text | Sort::Escaped))));
     strings.map(|(place, _)| place).collect()
 }
 
 /// Whether the steps that a model has taken cannot tell its data from other data of the same sorts.
 fn is_uniform(draft: &Draft<'_>, model: &Record, leaves: &[Leaf<'_>]) -> bool {
-    if model.is_dropped() {
+    if model.is_left_out() {
         return true;
     }
     let values = || leaves.iter().filter(|leaf| matches!(leaf.role, Role::Value(_)));
-    let has = |sorts: &[Sort]| values().any(|leaf| leaf.sort.is_some_and(|sort| sorts.contains(&sort)));
+    let has = |sorts: &[Sort]| values().any(|leaf| leaf.class.is_some_and(|class| sorts.contains(&class.sort)));
     let has_collection = has(&[Sort::FlatList, Sort::NestedList, Sort::Object]);
     let function = model.verb().map(Verb::function);
 

@@ -11,7 +11,7 @@ use crate::jepsen::fault;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::native::Rows;
-use crate::record::RawRecord;
+use crate::record::{RawRecord, Syntax};
 use crate::recording::{Sink, Source};
 use crate::scan::{Stop, utf8};
 use tribunal_history::history::Datum;
@@ -129,7 +129,7 @@ fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -
         })?;
         let cells = Vec::from_iter(members.cells().filter(|_| text.starts_with('{')));
         if !cells.is_empty() {
-            rows.take(&RawRecord { line: place.line, offset, text, cells: &cells });
+            rows.take(&RawRecord::new(place.line, offset, text, &cells).written_as(Syntax::EdnLine));
             if rows.is_wrong() {
                 let object = Object { text, line: place.line, column: place.column, offset };
                 rows.relocate(|error| object.relocate(error));
@@ -137,6 +137,12 @@ fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -
             }
         }
         input.consume(end - start);
+        if input.pass_line_end() {
+            rows.take_known_lines(input);
+        }
+        if rows.is_wrong() {
+            return Ok(());
+        }
     }
 }
 

@@ -17,9 +17,11 @@ use crate::json::{Cell, Token, typed};
 use crate::mapping::Pattern;
 use crate::record::{RawRecord, recycle};
 use crate::recording::Source;
-use regex::CaptureLocations;
+use regex::{CaptureLocations, bytes};
 use std::borrow::Cow;
 use std::ops::Range;
+
+const BLANKS: &str = "                                                                ";
 
 /// A pattern, and what it has found.
 struct LineMatcher<'m> {
@@ -27,6 +29,10 @@ struct LineMatcher<'m> {
     /// The numbers and names of its named groups.
     groups: Vec<(usize, &'m str)>,
     locations: CaptureLocations,
+    ascii_locations: Option<bytes::CaptureLocations>,
+    /// Where the last match is, and the named groups that took part in it.
+    whole: Range<usize>,
+    captures: Vec<(&'m str, Range<usize>)>,
     has_matched: bool,
 }
 
@@ -64,7 +70,7 @@ pub(super) fn scan(
         let matcher = &matchers[found];
         let mut cells = recycle(spare_cells);
         matcher.add_cells(exact?, &mut cells);
-        let record = RawRecord { line: line.number, offset: line.offset, text, cells: &cells };
+        let record = RawRecord::new(line.number, line.offset, text, &cells);
         numbers.add(&record, source)?;
         skipped.note_row(&cells);
 
@@ -88,23 +94,37 @@ impl<'m> LineMatcher<'m> {
             pattern,
             groups: names.filter_map(|(group, name)| Some((group, name?))).collect(),
             locations: pattern.regex().capture_locations(),
+            ascii_locations: pattern.for_ascii().map(bytes::Regex::capture_locations),
+            whole: 0..0,
+            captures: Vec::new(),
             has_matched: false,
         }
     }
 
     /// Whether the pattern finds some field in a line.
     fn search(&mut self, line: &str) -> bool {
-        let is_match = self.pattern.regex().captures_read(&mut self.locations, line).is_some()
-            && self.captures().any(|(_, place)| !line[place].trim().is_empty());
+        let ascii = self.pattern.for_ascii().zip(self.ascii_locations.as_mut()).filter(|_| line.is_ascii());
+        let (whole, location): (_, &dyn Fn(usize) -> Option<(usize, usize)>) = match ascii {
+            Some((regex, locations)) => {
+                (regex.captures_read(locations, line.as_bytes()).map(|all| all.range()), &|group| locations.get(group))
+            }
+            None => {
+                let whole = self.pattern.regex().captures_read(&mut self.locations, line).map(|all| all.range());
+                (whole, &|group| self.locations.get(group))
+            }
+        };
+        let Some(whole) = whole else { return false };
+
+        self.whole = whole;
+        self.captures.clear();
+        self.captures.extend(self.groups.iter().filter_map(|&(group, name)| location(group).map(|(start, end)| (name, start..end))));
+        let is_match = self.captures().any(|(_, place)| !line[place].trim().is_empty());
         self.has_matched |= is_match;
         is_match
     }
 
-    /// The named groups that took part in the last match.
     fn captures(&self) -> impl Iterator<Item = (&'m str, Range<usize>)> {
-        self.groups
-            .iter()
-            .filter_map(|&(group, name)| self.locations.get(group).map(|(start, end)| (name, start..end)))
+        self.captures.iter().cloned()
     }
 
     fn add_cells<'l>(&self, line: &'l str, cells: &mut Vec<Cell<'l>>)
@@ -117,7 +137,7 @@ impl<'m> LineMatcher<'m> {
 
     /// Passes on what is before the first field of the last match, and after its last one.
     fn report_rest(&self, number: u64, line: &str, skipped: &mut Skipped<'_>) {
-        let Some((start, end)) = self.locations.get(0) else { return };
+        let Range { start, end } = self.whole;
 
         if let Some((group, place)) = self.captures().min_by_key(|(_, place)| place.start) {
             let before = &line[..place.start];
@@ -142,7 +162,9 @@ impl<'m> LineMatcher<'m> {
             if place.start < row.len() {
                 return line.clone_into(row);
             }
-            row.extend(std::iter::repeat_n(' ', place.start - row.len()));
+            while row.len() < place.start {
+                row.push_str(&BLANKS[..BLANKS.len().min(place.start - row.len())]);
+            }
             row.push_str(&line[place]);
         }
     }

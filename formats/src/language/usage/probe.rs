@@ -5,7 +5,7 @@
 
 use super::Record;
 use super::apply::inside_mut;
-use crate::templates::{Leaf, Role, Shape, Sort};
+use crate::templates::{Leaf, Shape, Sort};
 use tribunal_history::history::Datum;
 
 /// Markers count from here. One that is also a word of the record only keeps its template out of the cache.
@@ -20,21 +20,23 @@ pub(crate) struct Probe {
 impl Probe {
     /// `record` is as it was scanned.
     pub(crate) fn new(record: &Record, leaves: &[Leaf<'_>]) -> Option<Self> {
-        Self::with_texts(record, leaves, |_| "")
+        Self::with_ending(record, leaves, "")
     }
 
-    /// A probe whose strings could be the text of an error, unless the reader knows what they are.
+    /// A probe whose strings could be the text of an error.
     pub(crate) fn with_errors(record: &Record, leaves: &[Leaf<'_>]) -> Option<Self> {
-        Self::with_texts(record, leaves, |leaf| if leaf.role == Role::Time { "" } else { " is an error" })
+        Self::with_ending(record, leaves, " is an error")
     }
 
-    fn with_texts(record: &Record, leaves: &[Leaf<'_>], ending: fn(&Leaf<'_>) -> &'static str) -> Option<Self> {
+    fn with_ending(record: &Record, leaves: &[Leaf<'_>], ending: &str) -> Option<Self> {
         let mut probe = Self { record: record.clone(), markers: Vec::new() };
         for leaf in leaves {
-            let Some(sort) = leaf.sort else { continue };
-            let number = FIRST_MARKER + probe.markers.len() as i64;
-            let text = || format!("{number}~{}{}", leaf.parts.join("~"), ending(leaf));
-            let marker = leaf.same_as.map_or_else(|| marker(sort, number, text), |same| probe.markers[same].clone());
+            let Some(class) = leaf.class else { continue };
+            let place = probe.markers.len();
+            let marker = match class.same_as {
+                Some(same) => probe.markers[usize::from(same)].clone(),
+                None => marker(class.sort, place, &(leaf.parts.concat() + ending)),
+            };
 
             let field = probe.record.fields.get_mut(leaf.cell)?;
             let inner_path = leaf.path.get(field.name.len() + 1..).filter(|_| leaf.is_nested);
@@ -56,7 +58,10 @@ impl Probe {
     }
 }
 
-fn marker(sort: Sort, number: i64, text: impl FnOnce() -> String) -> Datum {
+/// A string has `content` in it, and beside that only a character for private use, which no rule looks for.
+fn marker(sort: Sort, place: usize, content: &str) -> Datum {
+    let number = FIRST_MARKER + place as i64;
+    let text = || String::from_iter(('\u{e000}'..).nth(place)) + content;
     match sort {
         Sort::Integer | Sort::Status => Datum::Int(number),
         // A float has too few digits for the whole number.

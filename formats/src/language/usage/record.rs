@@ -53,6 +53,9 @@ pub(super) struct Attempt {
 #[derive(Clone, Default, PartialEq, Debug)]
 pub(super) struct Fate {
     pub(super) is_dropped: bool,
+    /// For a record that is read by itself: it belongs to the history of another data type, or has one time for its start and its end.
+    pub(super) is_of_other_part: bool,
+    pub(super) is_instant: bool,
     /// The path of a list with one operation for each item.
     pub(super) each: Option<Box<str>>,
     /// The data type of its object.
@@ -92,6 +95,25 @@ impl Record {
     /// Whether a rule says that it is no operation.
     pub(crate) fn is_dropped(&self) -> bool {
         self.fate.as_ref().is_some_and(|fate| fate.is_dropped)
+    }
+
+    /// Whether it is dropped, or belongs to the history of another data type.
+    pub(crate) fn is_left_out(&self) -> bool {
+        self.fate.as_ref().is_some_and(|fate| fate.is_dropped || fate.is_of_other_part)
+    }
+
+    /// Whether a rule names its data type.
+    pub(crate) fn has_spec(&self) -> bool {
+        self.fate.as_ref().is_some_and(|fate| fate.spec.is_some())
+    }
+
+    /// Whether a rule has said that it has a list with one operation for each item.
+    pub(crate) fn is_of_batch(&self) -> bool {
+        self.fate.as_ref().is_some_and(|fate| fate.each.is_some())
+    }
+
+    pub(crate) fn is_instant(&self) -> bool {
+        self.fate.as_ref().is_some_and(|fate| fate.is_instant)
     }
 
     /// What its result says that an append left in its key.
@@ -277,10 +299,12 @@ impl Record {
 
     /// Whether it differs from another record at most in its fields.
     pub(crate) fn has_findings_of(&self, other: &Self) -> bool {
-        self.fate == other.fate
-            && self.had_result == other.had_result
-            && self.meaning == other.meaning
-            && self.called == other.called
+        self.fate == other.fate && self.had_result == other.had_result && self.has_rules_of(other)
+    }
+
+    /// Whether rules have said the same about its function, its outcome and its result as about those of another record.
+    pub(crate) fn has_rules_of(&self, other: &Self) -> bool {
+        self.meaning == other.meaning && self.is_decided == other.is_decided && self.called == other.called
     }
 
     /// How a float was written in the field that begins at a position.

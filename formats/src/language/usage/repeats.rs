@@ -9,8 +9,11 @@
 //! The records of one [template](crate::templates) are a class. The first few of each class are kept whole, and the last of those is
 //! the model of all later ones. So a record with a new field, word or type is always kept whole, wherever it stands.
 
+mod lines;
 mod operations;
 mod retried;
+
+pub(crate) use lines::hold_known_lines;
 
 use super::EXAMPLES;
 use super::apply::{inside, inside_mut};
@@ -20,8 +23,8 @@ use crate::clock::Typed;
 use crate::format::ReadOptions;
 use crate::json::{Fault, Token};
 use crate::names::Member;
-use crate::record::RawRecord;
-use crate::templates::{self, Key, Leaf, Purpose, Role, Templates};
+use crate::record::{RawRecord, Syntax};
+use crate::templates::{self, Leaf, PATIENCE, Purpose, Role, SELDOM, Templates};
 use rustc_hash::FxHashSet;
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -65,7 +68,7 @@ struct Data {
 
 /// Repeats that are not added yet. Their lines count from 0.
 #[derive(Default)]
-pub(crate) struct Batch {
+struct Batch {
     entries: Vec<Entry>,
     data: Data,
 }
@@ -174,14 +177,11 @@ impl Entry {
 impl Usage {
     /// Holds a record back, as a repeat if its class has a model.
     #[inline]
-    pub(crate) fn hold(
-        &mut self,
-        raw: &RawRecord<'_>,
-        is_line_of_json: bool,
-        options: &ReadOptions,
-    ) -> Result<(), Fault> {
-        // A line of JSON comes here only if its layout is new.
-        if !is_line_of_json && self.hold_repeat(raw).is_some() {
+    pub(crate) fn hold(&mut self, raw: &RawRecord<'_>, options: &ReadOptions) -> Result<(), Fault> {
+        // A line comes here only if its layout is new, or if it can have none.
+        self.unrecognised += u32::from(raw.syntax != Syntax::Other && raw.syntax != Syntax::Columns);
+        let may_add_layout = self.unrecognised > 0 && (self.unrecognised < PATIENCE || self.unrecognised.is_multiple_of(SELDOM));
+        if !may_add_layout && self.hold_repeat(raw).is_some() {
             return Ok(());
         }
         if self.rows.len() < SHORT || templates::is_off() {
@@ -190,18 +190,19 @@ impl Usage {
 
         let purpose = if options.survey.is_some() { Purpose::Survey } else { Purpose::Inference };
         let classes = self.classes.get_or_insert_with(|| Templates::new(purpose));
-        let Some((class, leaves)) = classes.enter(raw, options) else { return self.hold_whole(raw, options) };
+        let Some(entered) = classes.enter(raw, options) else { return self.hold_whole(raw, options) };
+        let class = classes.entry(&entered);
         class.examples += 1;
 
         let mut whole = None;
         if class.examples == EXAMPLES {
             let record = self.layouts.record(raw, &options.mapping)?;
-            let holes = holes(&record, &leaves);
+            let holes = holes(&record, &entered.leaves);
             class.model = holes.is_some().then_some(self.rows.len());
             whole = Some((record, holes.unwrap_or_default()));
         }
-        if class.model.is_some() && is_line_of_json {
-            classes.add_layout(raw.text, &leaves);
+        if class.model.is_some() && classes.add_layout(raw, &entered) {
+            self.unrecognised = 0;
         }
 
         match whole {
@@ -248,20 +249,13 @@ impl Usage {
         held
     }
 
-    /// The length of the line of JSON at the start of `bytes`, and the place of its model. `key` gets its data.
-    #[inline(always)]
-    pub(crate) fn model_of_line<'a>(&self, bytes: &'a [u8], key: &mut Key<'a>) -> Option<(usize, usize)> {
-        let (length, class) = self.classes.as_ref()?.find_line(bytes, key)?;
-        Some((length, class.model?))
-    }
-
     /// The line of the last record that is kept whole.
-    pub(crate) fn last_whole_line(&self) -> u64 {
+    fn last_whole_line(&self) -> u64 {
         self.rows.last().map_or(0, |row| row.line)
     }
 
     /// Adds the repeats of a batch, whose lines count from `line`. `None` if there is no room for them.
-    pub(crate) fn add_batch(&mut self, mut batch: Batch, line: u64) -> Option<()> {
+    fn add_batch(&mut self, mut batch: Batch, line: u64) -> Option<()> {
         let repeats = Arc::make_mut(&mut self.repeats);
         let data = Arc::make_mut(&mut repeats.data);
         u32::try_from(data.cells.len() + batch.data.cells.len() + 1).ok()?;
@@ -287,7 +281,7 @@ impl Usage {
 /// The holes of a record. `None` unless each has a name of its own, and they stand in the order of the text.
 fn holes(row: &Record, leaves: &[Leaf<'_>]) -> Option<Vec<Hole>> {
     let mut holes: Vec<Hole> = Vec::new();
-    for leaf in leaves.iter().filter(|leaf| leaf.sort.is_some()) {
+    for leaf in leaves.iter().filter(|leaf| leaf.class.is_some()) {
         holes.push(Hole::new(row, leaf, holes.last().map_or(0, |last| last.span.end))?);
     }
 
@@ -299,7 +293,7 @@ fn holes(row: &Record, leaves: &[Leaf<'_>]) -> Option<Vec<Hole>> {
 impl Batch {
     /// Adds a repeat of the model at this place. `None` if there is no room for it.
     #[inline]
-    pub(crate) fn push(&mut self, line: u64, offset: u64, model: usize, data: &[Token<'_>]) -> Option<()> {
+    fn push(&mut self, line: u64, offset: u64, model: usize, data: &[Token<'_>]) -> Option<()> {
         let data = self.data.push(data)?;
         self.entries.push(Entry { line, offset, row: model as u32, data });
         Some(())

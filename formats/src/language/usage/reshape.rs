@@ -110,7 +110,11 @@ pub(crate) fn note_on_dropped(records: u64) -> Option<String> {
 
 /// Keeps the operations that rules give this data type; with `None`, those that have none.
 pub(super) fn keep_part(rows: &mut Vec<Record>, spec: Option<&str>) {
-    rows.retain(|row| !row.is_operation() || row.fate.as_ref().and_then(|fate| fate.spec.as_deref()) == spec);
+    rows.retain(|row| is_in_part(row, spec));
+}
+
+pub(super) fn is_in_part(row: &Record, spec: Option<&str>) -> bool {
+    !row.is_operation() || row.fate.as_ref().and_then(|fate| fate.spec.as_deref()) == spec
 }
 
 /// Makes an operation of each item of a batch. All have the interval of the batch.
@@ -128,7 +132,7 @@ pub(super) fn batches(
 
     let mut is_unordered = false;
     for mut row in std::mem::take(rows) {
-        let path = row.fate.take().and_then(|fate| fate.each);
+        let path = row.fate.as_ref().and_then(|fate| fate.each.clone());
         let Some((path, at)) = path.and_then(|path| list_at(&row, &path).map(|at| (path, at))) else {
             rows.push(row);
             continue;
@@ -200,5 +204,5 @@ pub(super) fn instant(row: &mut Record) -> bool {
 }
 
 /// What [`instant`] assumes.
-pub(super) const INSTANTS: &str = "each record has one time, which is taken for the instant at which its operation took effect; \
+pub(crate) const INSTANTS: &str = "each record has one time, which is taken for the instant at which its operation took effect; \
     if it only lies inside the operation, a pass holds, but a violation may come from operations that overlapped";

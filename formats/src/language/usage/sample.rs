@@ -113,7 +113,6 @@ fn fits_options(source: &Source<'_>) -> bool {
     matches!(source.format, Format::Native | Format::Table | Format::JepsenEdn | Format::JepsenJson)
         && !options.mapping.splits_records()
         && !options.mapping.has_statements()
-        && options.mapping.zeros != Some(true)
         && options.types.is_empty()
         && !options.takes_any_call()
 }

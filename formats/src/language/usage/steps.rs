@@ -109,8 +109,7 @@ impl Interpretation {
     /// After all steps: how the repeats follow from the rows, if they do.
     pub(super) fn sample(&mut self) -> Option<Sample> {
         let is_plain = self.kind.is_none()
-            && !self.has_statements
-            && self.meanings.mapping().zeros != Some(true);
+            && !self.has_statements;
         (self.is_sample && is_plain).then_some(())?;
         Sample::new(
             Arc::clone(&self.repeats),
@@ -455,7 +454,7 @@ impl Interpretation {
             self.meanings.infer(&mut self.rows, |rows, _| zeros::infer(rows, source.format, &self.initial));
         }
         if self.meanings.mapping().zeros == Some(true) {
-            zeros::drop(&mut self.rows, ops);
+            self.is_sample &= zeros::drop(&mut self.rows, ops);
         }
 
         let omits_empty = source.format == Format::Porcupine;

@@ -87,8 +87,8 @@ pub(super) fn drop_from_responses(rows: &mut [Record], ops: &[Op]) {
     }
 }
 
-/// Takes the zeros out that mean nothing.
-pub(super) fn drop(rows: &mut [Record], ops: &[Op]) {
+/// Takes the zeros out that mean nothing. Returns false if further records like these could have changed that.
+pub(super) fn drop(rows: &mut [Record], ops: &[Op]) -> bool {
     let mut by_function: BTreeMap<String, Vec<Op>> = BTreeMap::new();
     for &op in ops {
         by_function.entry(rows[op.call].function().unwrap_or_default().into()).or_default().push(op);
@@ -108,7 +108,7 @@ pub(super) fn drop(rows: &mut [Record], ops: &[Op]) {
             always_refused.extend(ops);
         }
     }
-    of_updates(rows, &always_refused);
+    of_updates(rows, &always_refused)
 }
 
 /// Takes out the fields that this function has no use for, if they are always zero.
@@ -155,8 +155,8 @@ fn of_reads(rows: &mut [Record], answered: &[usize]) {
 }
 
 /// Updates that all say no were all refused, or do not set that field. A value of theirs that others saw shows the second. Otherwise
-/// the field is left over.
-fn of_updates(rows: &mut [Record], ops: &[Op]) {
+/// the field is left over, and the result is false.
+fn of_updates(rows: &mut [Record], ops: &[Op]) -> bool {
     let stores = |op: &&Op| rows[op.call].verb().is_some_and(|verb| verb.function() != Function::Inc);
     let written: FxHashSet<&Datum> =
         ops.iter().filter(stores).filter_map(|op| rows[op.call].some(Member::Value)).collect();
@@ -172,4 +172,5 @@ fn of_updates(rows: &mut [Record], ops: &[Op]) {
     for at in ops.iter().filter_map(|op| op.answer) {
         if is_unused { rows[at].leave_out(Member::Ok) } else { rows[at].release(Member::Ok) }
     }
+    is_unused
 }

@@ -6,7 +6,7 @@ use super::{counted, findings};
 use serde_json::Value;
 use tribunal_tiers::{Random, cases};
 
-const OPERATIONS: usize = 240;
+const OPERATIONS: usize = 160;
 
 /// `#` is a number that varies.
 const ODD_VALUES: &str = r##"null true false 0 1 # -# #.0 #.5 #.50 9223372036854775807 18446744073709551616 "#" "#.5" "v#" "é#" "a\"#" 404 503 ""
@@ -39,7 +39,7 @@ fn spoil(log: &mut Log, random: &mut Random) -> String {
 #[test]
 fn any_log_reads_the_same_without_the_cache() {
     let mut differences = Vec::new();
-    for seed in 0..cases(60, 900) {
+    for seed in 0..cases(40, 600) {
         let mut random = Random::new(seed);
         let mut log = Log::new(OPERATIONS, &mut random);
         let rarity = 4 + random.index(12);

@@ -38,9 +38,12 @@ pub(super) const HABITS: &[Habit] = &[
     Habit { name: "key of two fields", apply: two_part_key },
     Habit { name: "keyed", apply: keyed },
     Habit { name: "fields by rules", apply: fields_by_rules },
+    Habit { name: "zeros", apply: zeros },
+    Habit { name: "parts", apply: parts },
     Habit { name: "events", apply: events },
     Habit { name: "heartbeats", apply: heartbeats },
     Habit { name: "durations", apply: durations },
+    Habit { name: "instants", apply: instants },
     Habit { name: "dates", apply: dates },
     Habit { name: "fractions", apply: fractions },
     Habit { name: "unused fields", apply: unused },
@@ -48,6 +51,7 @@ pub(super) const HABITS: &[Habit] = &[
     Habit { name: "own functions", apply: own_functions },
     Habit { name: "nested fields", apply: nested },
     Habit { name: "own names", apply: own_names },
+    Habit { name: "lists of records", apply: lists },
     Habit { name: "no inference", apply: |log, _| log.entries.push("infer = false".into()) },
 ];
 
@@ -350,4 +354,42 @@ fn own_names(log: &mut Log, _: &mut Random) {
     for (role, name) in [("process", "who"), ("f", "verb"), ("value", "payload"), ("start", "t0"), ("end", "t1")] {
         log.place(role, name);
     }
+}
+
+fn zeros(log: &mut Log, _: &mut Random) {
+    for record in log.of("read") {
+        let found = get(record, "value");
+        set(record, "ok", json!(!found.is_null()));
+        set(record, "result", if found.is_null() { json!(0) } else { found });
+        set(record, "value", json!(0));
+    }
+    for record in log.of("write") {
+        set(record, "ok", json!(true));
+        set(record, "result", json!(0));
+    }
+    log.entries.push("zeros = true".into());
+}
+
+fn parts(log: &mut Log, _: &mut Random) {
+    log.rules.push(r#"{ when = { key = ["k0", "k1"] }, spec = "register" }"#.into());
+}
+
+fn instants(log: &mut Log, _: &mut Random) {
+    if log.has("end") {
+        for record in &mut log.records {
+            remove(record, "end");
+            let start = remove(record, "start");
+            set(record, "at", start.unwrap_or(json!(1)));
+        }
+        log.fields.push("time = \"at\"".into());
+    }
+}
+
+fn lists(log: &mut Log, _: &mut Random) {
+    let list = |records: &[Fields]| {
+        let items = records.iter().map(|record| Value::Object(record.iter().cloned().collect()));
+        vec![("region".to_owned(), json!("eu")), ("calls".to_owned(), items.collect())]
+    };
+    log.records = log.records.chunks(4).map(list).collect();
+    log.entries.push("each = \"calls\"".into());
 }

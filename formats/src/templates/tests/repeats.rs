@@ -142,7 +142,7 @@ fn threads_find_the_same_repeats_in_a_file() {
 
     let (one, three) = (ReadOptions::new().threads(1), ReadOptions::new().threads(3));
     assert_eq!(read(&text, &three, false), read(&text, &one, true));
-    let of_file = inspect_file(file.path(), "a", &three).unwrap();
+    let of_file = inspect_file(file.path(), "a", &three);
     assert_eq!(format!("{of_file:?}"), inspected(&text, &one, true));
 }
 
@@ -170,7 +170,7 @@ pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize
     let mut usage = Usage::new(options);
     for (line, text) in (1..).zip(lines.lines()) {
         let cells = members(text).unwrap();
-        usage.hold(&RawRecord { line, offset: 0, text, cells: &cells }, true, options).unwrap();
+        usage.hold(&RawRecord::new(line, 0, text, &cells), options).unwrap();
     }
 
     let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };

@@ -5,18 +5,16 @@ use super::super::row::{Cell, Field, Row};
 use super::super::template::{Interval, Template};
 use super::{Draft, LineRules, Scratch};
 use crate::format::Format;
+use crate::input::{Input, Taken};
 use crate::json::Token;
 use crate::json::object::members;
-use crate::record::RawRecord;
-use crate::templates::{Key, Purpose, Templates, count_reuse, is_off, time};
+use crate::record::{RawRecord, Syntax};
+use crate::templates::{Key, MOST_DATA, PATIENCE, Purpose, Recognised, SELDOM, Templates, count_reuse, is_off, time};
+use crate::usage::hold_known_lines;
 use tribunal_history::history::OpId;
 
 /// A short input is read sooner than its templates are learned. Tests learn from the start.
 const SHORT: u32 = if cfg!(test) { 1 } else { 16 };
-
-/// After so many attempts in a row have added nothing to the cache, only one record in [`SELDOM`] is looked at.
-const PATIENCE: u32 = 32;
-const SELDOM: u32 = 61;
 
 /// What a reader has learned about the templates of its records.
 #[derive(Debug)]
@@ -25,6 +23,7 @@ pub(super) struct Cache {
     /// What the header said when they were learned.
     rules: LineRules,
     key: Key<'static>,
+    syntax: Syntax,
     /// The records that have taken the general path, and the attempts since something was learned.
     records: u32,
     in_vain: u32,
@@ -44,15 +43,9 @@ pub(super) struct Instance<'a> {
     pub(super) line: u64,
     pub(super) offset: u64,
     pub(super) text: &'a [u8],
-    /// `None` for a line of JSON that was not scanned.
+    /// `None` for a line that was not scanned.
     pub(super) cells: Option<&'a [Cell<'a>]>,
-}
-
-/// How much of an input the fast path has taken.
-#[derive(Clone, Copy, Default, Debug)]
-pub(in crate::history::native) struct Taken {
-    pub bytes: usize,
-    pub lines: u64,
+    pub(super) syntax: Syntax,
 }
 
 /// An event of a followed history that the fast path has taken.
@@ -63,56 +56,72 @@ pub(in crate::history::native) struct TakenEvent {
 }
 
 impl Draft<'_> {
-    /// Processes the lines of JSON at the start of `bytes` as long as their templates are known. The first has this number and offset.
+    /// Processes the next lines of an input as long as their layouts are known.
     #[inline]
-    pub(in crate::history::native) fn take_known_lines(
-        &mut self,
-        bytes: &[u8],
-        line: u64,
-        offset: u64,
-        scratch: &mut Scratch,
-    ) -> Taken {
-        if self.records.is_some() {
-            return self.hold_known_lines(bytes, line, offset);
-        }
-        let Some(mut cache) = self.lend_cache(scratch) else { return Taken::default() };
-        let mut key = std::mem::take(&mut cache.key).recycle();
+    pub(in crate::history::native) fn take_known_lines(&mut self, input: &mut Input<'_>, scratch: &mut Scratch) {
+        let line = input.place().line;
+        let taken = match &mut self.records {
+            _ if self.error.is_some() => return,
+            Some(held) => hold_known_lines(held, input, self.source.options),
+            None => self.apply_to_lines(input.bytes(), line, input.offset(), scratch),
+        };
+        input.pass_lines(taken.bytes, taken.lines);
+    }
+
+    /// The first line of `bytes` has this number and offset.
+    fn apply_to_lines(&mut self, bytes: &[u8], line: u64, offset: u64, scratch: &mut Scratch) -> Taken {
+        let Some(cache) = self.lend_cache(scratch) else { return Taken::default() };
+        let mut data = [Token::Absent; MOST_DATA];
 
         let mut taken = Taken::default();
-        while let Some((length, entry)) = cache.templates.find_line(&bytes[taken.bytes..], &mut key)
-            && let Some(template) = &entry.template
+        while let Some(found) = cache.templates.find_line(&bytes[taken.bytes..], &mut data)
+            && let Some(template) = &found.entry.template
             && self.error.is_none()
         {
-            let instance = Instance {
+            let start = taken.bytes + found.bytes.start;
+            let end = taken.bytes + found.bytes.end;
+            let instance = || Instance {
                 line: line + taken.lines,
-                offset: offset + taken.bytes as u64,
-                text: &bytes[taken.bytes..][..length],
+                offset: offset + start as u64,
+                text: &bytes[start..end],
                 cells: None,
+                syntax: cache.syntax,
             };
-            if self.apply(template, &mut key.data, &instance, scratch).is_none() {
+            if self.apply(template, &mut data[..found.count], line + taken.lines, instance, scratch).is_none() {
                 break;
             }
-            taken = Taken { bytes: taken.bytes + length, lines: taken.lines + 1 };
+            taken = Taken { bytes: end, lines: taken.lines + 1 };
         }
 
-        cache.key = key.recycle();
         scratch.cache = Some(cache);
         taken
     }
 
-    /// Processes a record if its template is known.
+    /// Processes a record that was scanned, if its template is known.
     #[inline]
-    pub(in crate::history::native) fn take_known(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) -> Option<()> {
+    pub(super) fn take_known(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) -> Option<()> {
         let mut cache = self.lend_cache(scratch)?;
+        let RawRecord { line, offset, text, cells, syntax } = *record;
+        let instance = || Instance { line, offset, text: text.as_bytes(), cells: Some(cells), syntax };
+
+        let mut data = [Token::Absent; MOST_DATA];
+        let row = if syntax == Syntax::Columns { cache.templates.find_row(cells, &mut data) } else { None };
+        if let Some(Recognised { entry: Entry { template: Some(template), .. }, count, .. }) = row {
+            let taken = self.apply(template, &mut data[..count], line, instance, scratch);
+            scratch.cache = Some(cache);
+            return taken;
+        }
+
         let mut key = std::mem::take(&mut cache.key).recycle();
-
-        let RawRecord { line, offset, text, cells } = *record;
-        let instance = Instance { line, offset, text: text.as_bytes(), cells: Some(cells) };
         let template = cache.templates.find(record, &mut key).and_then(|entry| entry.template.as_ref());
-        let taken = template.and_then(|template| self.apply(template, &mut key.data, &instance, scratch));
-
+        let taken = template.and_then(|template| self.apply(template, &mut key.data, line, instance, scratch));
         cache.key = key.recycle();
         scratch.cache = Some(cache);
+
+        // Only its layout may be new.
+        if taken.is_some() && syntax != Syntax::Other {
+            self.learn_record(record, scratch);
+        }
         taken
     }
 
@@ -127,26 +136,24 @@ impl Draft<'_> {
         scratch: &mut Scratch,
     ) -> Option<TakenEvent> {
         let is_ready = self.has_events() && self.backwards.is_none() && self.records.is_none();
-        let mut cache = self.lend_cache(scratch)?;
-        let mut key = std::mem::take(&mut cache.key).recycle();
+        let cache = self.lend_cache(scratch)?;
+        let mut data = [Token::Absent; MOST_DATA];
 
         let follow = || {
-            let (length, entry) = cache.templates.find_line(bytes, &mut key).filter(|_| is_ready)?;
-            let template = entry.template.as_ref()?;
+            let found = cache.templates.find_line(bytes, &mut data).filter(|_| is_ready)?;
+            let template = found.entry.template.as_ref()?;
             let plain = template.plain.as_ref()?;
             let is_for_ledger = plain.rest.as_ref().is_some_and(|rest| !rest.unused.is_empty() || rest.refusal.is_some());
             let has_failed = template.model.failure().is_some() || template.model.error().is_some();
-            if is_for_ledger || has_failed || !is_due(plain.index(&key.data)) {
+            if is_for_ledger || has_failed || template.may_have_cause(&data) || !is_due(plain.index(&data)) {
                 return None;
             }
 
-            let op = self.follow_plain(plain, &key.data, line)?;
-            self.account_for_plain(plain, &template.model, &key.data, Appended { op, line });
-            Some(TakenEvent { bytes: length, op, is_call: plain.step == Step::Call })
+            let op = self.follow_plain(plain, &data, line)?;
+            self.account_for_plain(plain, &template.model, &data, Appended { op, line });
+            Some(TakenEvent { bytes: found.bytes.end, op, is_call: plain.step == Step::Call })
         };
         let taken = follow();
-
-        cache.key = key.recycle();
         scratch.cache = Some(cache);
         taken
     }
@@ -159,11 +166,12 @@ impl Draft<'_> {
 
     /// Returns `None`, and changes nothing, if the record must take the general path.
     #[inline(always)]
-    pub(super) fn apply(
+    pub(super) fn apply<'a>(
         &mut self,
         template: &Template,
         data: &mut [Token<'_>],
-        instance: &Instance<'_>,
+        line: u64,
+        instance: impl FnOnce() -> Instance<'a>,
         scratch: &mut Scratch,
     ) -> Option<()> {
         self.found_places |= template.places;
@@ -175,13 +183,13 @@ impl Draft<'_> {
         }
 
         if let Some(plain) = &template.plain
-            && let Some(op) = self.append_plain(plain, data, instance.line)
+            && let Some(op) = self.append_plain(plain, data, line)
         {
             if plain.rest.is_some() {
-                self.account_for_plain(plain, &template.model, data, Appended { op, line: instance.line });
+                self.account_for_plain(plain, &template.model, data, Appended { op, line });
             }
         } else {
-            self.apply_in_full(template, data, instance, scratch)?;
+            self.apply_in_full(template, data, &instance(), scratch)?;
         }
         count_reuse();
         Some(())
@@ -212,10 +220,12 @@ impl Draft<'_> {
         scratch: &mut Scratch,
     ) -> Option<()> {
         let Template { model, shapes, cells, .. } = template;
-        if !self.has_records() {
+        // An error needs the positions of the cells, which can be found again only in JSON.
+        let has_positions = instance.cells.is_some() || instance.syntax == Syntax::JsonLine;
+        if !self.has_records() || !(has_positions || model.is_left_out()) {
             return None;
         }
-        if model.is_dropped() || self.awaits_dropped_answers() {
+        if model.is_left_out() || self.awaits_dropped_answers() {
             let process = model.fields().zip(shapes).find(|((member, ..), _)| *member == Some(Field::Process));
             if self.skips(model, &|| process.and_then(|(_, shape)| shape.datum(data))) {
                 return Some(());
@@ -235,7 +245,7 @@ impl Draft<'_> {
             (member, Cell { name, value, at: instance.position(cell) })
         });
         let text = std::str::from_utf8(instance.text).ok()?.trim_end_matches(['\r', '\n']);
-        let place = RawRecord { line: instance.line, offset: instance.offset, text, cells: &[] };
+        let place = RawRecord::new(instance.line, instance.offset, text, &[]);
         let mut row = Row::of_record(self.source.name, &place, fields, &mut scratch.found);
         row.counts_members = instance.cells.is_none();
 
@@ -250,8 +260,7 @@ impl Draft<'_> {
         if self.wants_to_learn(scratch)
             && let Ok(cells) = members(row.text)
         {
-            let record = RawRecord { line: row.line, offset: row.offset, text: row.text, cells: &cells };
-            self.learn(&record, true, scratch);
+            self.learn(&row.record(&cells), scratch);
         }
     }
 
@@ -259,7 +268,7 @@ impl Draft<'_> {
     #[inline]
     pub(in crate::history::native) fn learn_record(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) {
         if self.wants_to_learn(scratch) {
-            self.learn(record, false, scratch);
+            self.learn(record, scratch);
         }
     }
 
@@ -277,14 +286,15 @@ impl Draft<'_> {
     }
 
     #[cold]
-    fn learn(&self, record: &RawRecord<'_>, is_line_of_json: bool, scratch: &mut Scratch) {
+    fn learn(&self, record: &RawRecord<'_>, scratch: &mut Scratch) {
         let Some(cache) = &mut scratch.cache else { return };
         if cache.templates.is_full() {
             cache.templates.clear();
             cache.has_overflowed = true;
         }
         cache.in_vain = cache.in_vain.saturating_add(1);
-        let Some((entry, leaves)) = cache.templates.enter(record, self.source.options) else { return };
+        let Some(entered) = cache.templates.enter(record, self.source.options) else { return };
+        let entry = cache.templates.entry(&entered);
 
         // A word that varies without end makes templates that never come again.
         entry.sightings = entry.sightings.saturating_add(1);
@@ -295,11 +305,16 @@ impl Draft<'_> {
 
         // An attempt may fail because of the data of one record.
         if entry.template.is_none() && entry.sightings.is_power_of_two() {
-            entry.template = Template::learn(self, record, &leaves, &mut scratch.found.called).map(Box::new);
+            entry.template = Template::learn(self, record, &entered.leaves, &mut scratch.found.called).map(Box::new);
             cache.in_vain = if entry.template.is_some() { 0 } else { cache.in_vain };
         }
-        if entry.template.is_some() && is_line_of_json {
-            cache.templates.add_layout(record.text, &leaves);
+
+        let is_read_at_once = |template: &Template| {
+            matches!(record.syntax, Syntax::JsonLine | Syntax::Columns) || template.plain.is_some() || template.model.is_left_out()
+        };
+        if entry.template.as_deref().is_some_and(is_read_at_once) && cache.templates.add_layout(record, &entered) {
+            cache.syntax = record.syntax;
+            cache.in_vain = 0;
         }
     }
 }
@@ -310,6 +325,7 @@ impl Cache {
             templates: Templates::new(Purpose::Mapping { is_table: draft.source.format == Format::Table }),
             rules: draft.line_rules(),
             key: Key::default(),
+            syntax: Syntax::Other,
             records: 0,
             in_vain: 0,
             has_overflowed: false,

@@ -275,6 +275,8 @@ impl Draft<'_> {
         self.style = self.style.or(piece.style);
         self.begun |= piece.begun;
         self.dropped.count += piece.dropped.count;
+        self.has_items |= piece.has_items;
+        self.notes_on_mapping.append(&mut piece.notes_on_mapping);
         self.found_places |= piece.found_places;
         self.has_own_names |= piece.has_own_names;
         self.ignores_results |= piece.ignores_results;

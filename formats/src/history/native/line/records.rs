@@ -6,12 +6,11 @@ use super::{Draft, Scratch};
 use crate::error::FormatError;
 use crate::header::Header;
 use crate::json::Token;
-use crate::json::object::members;
 use crate::mapping::Mapping;
 use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
 use crate::templates::forget_reuse;
-use crate::usage::{self, Interpretation, Record, Usage};
+use crate::usage::{self, Alone, Interpretation, Record, Usage};
 use std::fmt::Write;
 use tribunal_history::history::{Datum, History, OpId};
 
@@ -22,22 +21,11 @@ impl Draft<'_> {
         self.records.as_ref().or(self.alone.as_ref()).is_some_and(|usage| !is_header || !usage.is_empty())
     }
 
-    /// Makes a record of a line of JSON.
-    pub(super) fn take_line_as_record(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
-        match members(row.text) {
-            Ok(cells) => {
-                let record = RawRecord { line: row.line, offset: row.offset, text: row.text, cells: &cells };
-                self.take_as_record(&record, true, scratch);
-            }
-            Err(fault) => self.reject(fault.error(self.source.name, row.line, 0, row.text)),
-        }
-    }
-
     /// Holds a record back until the last one is read, or else applies the mapping to it at once.
-    pub(super) fn take_as_record(&mut self, raw: &RawRecord<'_>, is_line_of_json: bool, scratch: &mut Scratch) {
+    pub(super) fn take_as_record(&mut self, raw: &RawRecord<'_>, scratch: &mut Scratch) {
         let options = self.source.options;
         let alone = match (&mut self.records, &mut self.alone) {
-            (Some(held), _) => held.hold(raw, is_line_of_json, options).map(|()| None),
+            (Some(held), _) => held.hold(raw, options).map(|()| None),
             (None, Some(usage)) => usage.record(raw, &options.mapping).map(Some),
             (None, None) => Ok(None),
         };
@@ -53,24 +41,33 @@ impl Draft<'_> {
     }
 
     /// Processes a record that the mapping explains by itself.
-    fn take_alone(&mut self, mut record: Record, scratch: &mut Scratch) -> Result<(), FormatError> {
+    fn take_alone(&mut self, record: Record, scratch: &mut Scratch) -> Result<(), FormatError> {
         self.found_places |= usage::found_places(&record, &self.source.options.mapping);
-        usage::map_alone(&mut record, &self.source, self.spec())?;
+        let mut notes = Vec::new();
+        let standard = Alone { source: &self.source, spec: self.spec() }.standardize(record, &mut notes)?;
+        self.notes_on_mapping.extend(notes);
 
-        if !self.skips(&record, &|| record.process().cloned()) {
-            self.convert_times(&mut record)?;
-            self.take_record(&record, scratch);
+        for mut record in standard {
+            if self.error.is_none() && !self.skips(&record, &|| record.process().cloned()) {
+                self.convert_times(&mut record)?;
+                self.take_record(&record, scratch);
+            }
         }
         Ok(())
     }
 
     /// Says what the mapping has not found, and what it has dropped, if it was applied to each record by itself.
     pub(super) fn note_mapping(&mut self) {
+        // Only all records can show that none has the list.
+        if self.is_mapped() && self.source.options.mapping.each.is_some() && !self.has_items {
+            self.source.ask_for_all_records();
+        }
         if !self.is_mapped() || (self.builder.is_empty() && self.dropped.count == 0) {
             return;
         }
         self.notes.extend(usage::unmatched(self.found_places, &self.source.options.mapping));
         self.notes.extend(usage::note_on_dropped(self.dropped.count));
+        self.notes.extend(std::mem::take(&mut self.notes_on_mapping));
     }
 
     /// Whether its lines become records before they become operations.
@@ -226,7 +223,7 @@ impl Draft<'_> {
             let value = Token::of_scalar(value).unwrap_or_else(|| usage::token(texts.next().unwrap_or_default()));
             (member, Cell { name, value, at })
         });
-        let place = RawRecord { line: record.line, offset: record.offset, text: &record.text, cells: &[] };
+        let place = RawRecord::new(record.line, record.offset, &record.text, &[]);
         let row = Row::of_record(self.source.name, &place, cells, &mut scratch.found);
         self.take_row_of(record, &row, scratch);
         scratch.json = json;
@@ -259,6 +256,9 @@ impl Draft<'_> {
             }
         }
 
+        if record.is_instant() && !self.notes_on_mapping.contains(usage::INSTANTS) {
+            self.notes_on_mapping.insert(usage::INSTANTS.into());
+        }
         self.ledger.has_moved_results |= record.had_result;
         self.ignores_results |= record.is_ignored_read();
         self.implied_nulls += usize::from(record.is_implied_null());

@@ -39,9 +39,8 @@ impl Draft<'_> {
             return None;
         }
 
-        let builder = self.builder();
-        let name = plain.process.intern(data, builder)?;
-        let process = builder.process(name);
+        let name = self.intern_name(&plain.process, data)?;
+        let process = self.builder().process(name);
         let operation = Operation {
             outcome: plain.outcome,
             answer: plain.answer,
@@ -51,20 +50,34 @@ impl Draft<'_> {
             ..Operation::new(process, plain.function, &[])
         };
         let op = match plain.named {
-            Some(named) => plain.append_named(named, &operation, data, builder)?,
+            Some(named) => plain.append_named(named, &operation, data, self.builder())?,
             None => {
-                let Micros { all, count } = plain.micros(data, builder)?;
-                builder.push(&Operation { micros: &all[..count], ..operation }).ok()?
+                let Micros { all, count } = self.plain_micros(plain, data)?;
+                self.builder().push(&Operation { micros: &all[..count], ..operation }).ok()?
             }
         };
 
         if let Some(Token::Int(version)) = plain.version.map(|version| data[version]) {
-            builder.set_version(op, version);
+            self.builder().set_version(op, version);
         }
         if let Some(id) = plain.id {
             self.ids().note(data[id], line);
         }
         Some(op)
+    }
+
+    #[inline(always)]
+    pub(super) fn plain_micros(&mut self, plain: &Plain, data: &[Token<'_>]) -> Option<Micros> {
+        let value = intern(plain.value.as_ref(), data, self.builder())?;
+        let new = intern(plain.new.as_ref(), data, self.builder())?;
+        let name = self.intern_name(&plain.key, data)?;
+        let key = self.builder().key(name);
+
+        Some(if plain.function == Function::Cas {
+            Micros { all: [Micro::new(Function::Read, key, value), Micro::new(Function::Write, key, new)], count: 2 }
+        } else {
+            Micros { all: [Micro::new(plain.function, key, value); 2], count: 1 }
+        })
     }
 
     /// The time at a place among the data, if there is such a place. `None` if it would change the unit of the history.
@@ -132,20 +145,6 @@ pub(in crate::history::native) struct Appended {
 }
 
 impl Plain {
-    #[inline(always)]
-    pub(super) fn micros(&self, data: &[Token<'_>], builder: &mut HistoryBuilder) -> Option<Micros> {
-        let value = intern(self.value.as_ref(), data, builder)?;
-        let new = intern(self.new.as_ref(), data, builder)?;
-        let name = self.key.intern(data, builder)?;
-        let key = builder.key(name);
-
-        Some(if self.function == Function::Cas {
-            Micros { all: [Micro::new(Function::Read, key, value), Micro::new(Function::Write, key, new)], count: 2 }
-        } else {
-            Micros { all: [Micro::new(self.function, key, value); 2], count: 1 }
-        })
-    }
-
     /// `operation` has all but its call and its answer.
     fn append_named(
         &self,

@@ -31,8 +31,7 @@ impl Draft<'_> {
 
     #[inline(always)]
     fn pair_plain(&mut self, plain: &Plain, data: &[Token<'_>], line: u64) -> Option<OpId> {
-        let builder = self.builder();
-        let name = plain.process.intern(data, builder)?;
+        let name = self.intern_name(&plain.process, data)?;
         if self.awaits_dropped_answer(name) {
             return None;
         }
@@ -48,18 +47,17 @@ impl Draft<'_> {
     #[inline(always)]
     fn call_plain(&mut self, plain: &Plain, process: ProcessId, data: &[Token<'_>], line: u64) -> Option<OpId> {
         let time = self.position();
-        let builder = self.builder();
         // A process that still waits for an answer cannot call.
-        if builder.in_flight(process).is_some() {
+        if self.builder().in_flight(process).is_some() {
             return None;
         }
 
-        let Micros { mut all, count } = plain.micros(data, builder)?;
+        let Micros { mut all, count } = self.plain_micros(plain, data)?;
         if plain.function.returns_value() {
             all[0].value = Value::ABSENT;
         }
         let call = Operation { start: Some(time), line, ..Operation::new(process, plain.function, &all[..count]) };
-        builder.invoke(&call).ok()
+        self.builder().invoke(&call).ok()
     }
 
     #[inline(always)]
@@ -68,12 +66,14 @@ impl Draft<'_> {
         let builder = self.builder();
         let call = builder.in_flight(process).filter(|&call| builder.function(call) == plain.function)?;
         if plain.key != NULL {
-            let name = plain.key.intern(data, builder)?;
+            let name = self.intern_name(&plain.key, data)?;
+            let builder = self.builder();
             if builder.micro(call, 0).key().is_none_or(|key| builder.key_name(key) != name) {
                 return None;
             }
         }
 
+        let builder = self.builder();
         let mut result = None;
         if plain.outcome == Outcome::Ok {
             let value = intern(plain.value.as_ref(), data, builder)?;
