@@ -20,9 +20,10 @@ fn is_kept(field: HistoryField) -> bool {
     match field {
         Name | RunSettings | Sources | Retries | EventTimes | CountsEvents | TimeNotation | TimeUnit
         | Resolution | MadeUp | Skew | Lanes | NoClients | Excerpt | SparseVersions | SupposedVersions
-        | Doubts | Original | Store | Offsets | Stream | Protocol | LineNumbers | Replicas | LogicalTimes
-        | Hints | Results | Deadlines | LeaseEnds | Levels | Versions | SettledVersions | Impossibilities
-        | Deletes | Drains | CutOff | Crashes | Annotations | ReplicaLogs | SessionOrder => true,
+        | RankedVersions | RankedFences | Doubts | Original | Store | Offsets | Stream | Protocol
+        | LineNumbers | Replicas | LogicalTimes | Hints | Results | Deadlines | LeaseEnds | Levels
+        | Versions | SettledVersions | Impossibilities | Deletes | Drains | CutOff | Crashes
+        | Annotations | ReplicaLogs | SessionOrder => true,
         // The accounts are counters, and get their own balances.
         Spec | CustomType | Initial | InitialOf => false,
         // These are about a bank as one key, which is never locked or written.

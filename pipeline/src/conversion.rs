@@ -56,10 +56,12 @@ impl Pipeline {
             Name | Original | Sources | Retries | LineNumbers | Resolution | MadeUp | Hints => None,
             // The output has the calls and the transactions, and the user has the spec.
             CustomType | Protocol => None,
-            Replicas | Lanes | NoClients | Excerpt | SparseVersions | SupposedVersions | Store | Offsets
-            | Stream | Initial | InitialOf | Guards | VersionOrders | LogicalTimes | Results | Deadlines
-            | LeaseEnds | Levels | Versions | SettledVersions | Impossibilities | Deletes | Drains
-            | CutOff | Crashes | ReplicaLogs | SessionOrder => has_field(),
+            Replicas | Lanes | NoClients | Excerpt | SparseVersions | SupposedVersions | RankedVersions
+            | RankedFences | Store | Offsets | Stream | Initial | InitialOf | Guards | VersionOrders
+            | LogicalTimes | Results | Deadlines | LeaseEnds | Levels | Versions | SettledVersions
+            | Impossibilities | Deletes | Drains | CutOff | Crashes | ReplicaLogs | SessionOrder => {
+                has_field()
+            }
         }
     }
 

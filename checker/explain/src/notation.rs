@@ -16,6 +16,9 @@ use tribunal_checker::history::{Datum, Function, History, OpId, OperationLevel, 
 /// The longest value that is written out.
 pub(crate) const LONGEST: usize = 24;
 
+/// The same for a version or a fencing token. Neighbours differ at their ends, and a date alone may have 35 characters.
+pub(crate) const LONGEST_VERSION: usize = 80;
+
 /// A process's label: its name, or `P` and its number. Names that only the parser of figures gave are not shown.
 pub fn process(history: &History, process: ProcessId) -> String {
     if is_implicit(history, process) {
@@ -62,7 +65,7 @@ pub fn short(history: &History, op: OpId, longest: usize) -> String {
         Function::Txn => return txn(history, op, longest),
         Function::Cas => format!("CAS{object}{}>{}", values[0], values.get(1).map_or("", String::as_str)),
         _ if function.is_sync() => {
-            format!("{}{object}{}", letter(history, op), value(history, history.returned(op), longest))
+            format!("{}{object}{}", letter(history, op), returned(history, op, longest))
         }
         Function::Inc | Function::Echo if history.returned(op).is_known() => {
             let answer = value(history, history.returned(op), longest);
@@ -201,9 +204,22 @@ pub(crate) fn is_delete(history: &History, op: OpId) -> bool {
 }
 
 /// The version of an access to a register.
-fn version(history: &History, op: OpId) -> Option<i64> {
+fn version(history: &History, op: OpId) -> Option<String> {
     let is_access = matches!(history.function(op), Function::Read | Function::Write | Function::Cas);
-    history.recorded_version(op).filter(|_| is_access)
+    history.recorded_version(op).filter(|_| is_access).map(|version| version_text(history, version))
+}
+
+/// A version of a history as it was recorded.
+pub(crate) fn version_text(history: &History, version: i64) -> String {
+    embed(&history.version_text(version), LONGEST_VERSION)
+}
+
+/// The sum, the echo or the fencing token that an operation returned, or nothing.
+pub(crate) fn returned(history: &History, op: OpId, longest: usize) -> String {
+    match history.ranked_fence(op) {
+        Some(json) => embed(json.trim_matches('"'), LONGEST_VERSION),
+        None => value(history, history.returned(op), longest),
+    }
 }
 
 /// ` at version 7`, or nothing.
@@ -244,7 +260,7 @@ fn words_without_version(history: &History, op: OpId) -> String {
         Function::Txn => format!("{whose} transaction {}", short(history, op, LONGEST)),
         Function::Expire => format!("the end of a lease{}", beside("of")),
         _ if function.is_sync() => {
-            let fence = value(history, history.returned(op), LONGEST);
+            let fence = returned(history, op, LONGEST);
             let fence = if fence.is_empty() { fence } else { format!(" with fence {fence}") };
             let failed = if history.answer(op) == Some(false) { "failed " } else { "" };
             format!("{whose} {failed}{function}{}{fence}", beside("of"))

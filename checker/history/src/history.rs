@@ -35,6 +35,7 @@ mod operation;
 pub mod orders;
 mod parts;
 mod provenance;
+mod ranks;
 mod recorded;
 mod subset;
 mod ties;
@@ -62,6 +63,7 @@ pub use operation::{Micro, Operation};
 pub use orders::EventOrder;
 pub use parts::HistoryField;
 pub use provenance::MARKS_END;
+pub use ranks::Ranks;
 pub use value::{Value, Values};
 pub use versions::Clash;
 

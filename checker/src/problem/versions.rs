@@ -53,9 +53,14 @@ pub(crate) fn unfit(history: &History, op: OpId) -> Refutation {
     let what = name(history, op);
     Refutation::Versions {
         operations: vec![op],
-        revision: history.version(op).unwrap_or(-1),
+        revision: revision(history, op),
         text: format!("no order of the operations agrees with their versions: {what} does not fit").into(),
     }
+}
+
+/// The version of an operation for a certificate, or -1. A rank would mean nothing to a user.
+fn revision(history: &History, op: OpId) -> i64 {
+    history.version(op).filter(|_| history.version_ranks().is_none()).unwrap_or(-1)
 }
 
 /// The history in the order that its versions settle, or a violation if something contradicts them. `None` if they do not settle
@@ -63,7 +68,7 @@ pub(crate) fn unfit(history: &History, op: OpId) -> Refutation {
 pub(crate) fn settled(history: &History) -> Option<Result<History, Refutation>> {
     Some(history.settled()?.map_err(|clash| {
         let operations = clash.operations().to_vec();
-        let revision = history.version(operations[0]).unwrap_or_default();
+        let revision = revision(history, operations[0]);
         Refutation::Versions { revision, operations, text: clash.sentence(history).into() }
     }))
 }

@@ -25,11 +25,11 @@ pub(super) fn is_restored(field: HistoryField, is_retimed: bool) -> bool {
         // Another reading has assumptions of its own, and may have another data type.
         Doubts | CustomType | Original => false,
         // The lines have these, or the history is never written.
-        Name | Spec | RunSettings | Excerpt | SparseVersions | SupposedVersions | Store | Offsets
-        | Stream | Protocol | Initial | InitialOf | Guards | VersionOrders | LineNumbers | Replicas
-        | LogicalTimes | Hints | Results | Deadlines | LeaseEnds | Levels | Versions | SettledVersions
-        | Impossibilities | Deletes | Drains | CutOff | Crashes | Annotations | ReplicaLogs
-        | SessionOrder => false,
+        Name | Spec | RunSettings | Excerpt | SparseVersions | SupposedVersions | RankedVersions
+        | RankedFences | Store | Offsets | Stream | Protocol | Initial | InitialOf | Guards
+        | VersionOrders | LineNumbers | Replicas | LogicalTimes | Hints | Results | Deadlines | LeaseEnds
+        | Levels | Versions | SettledVersions | Impossibilities | Deletes | Drains | CutOff | Crashes
+        | Annotations | ReplicaLogs | SessionOrder => false,
     }
 }
 

@@ -15,8 +15,8 @@ use tribunal_checker::isolation::Stamped;
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::{Log, Options, Promise, ProtocolDecision, check};
 use tribunal_claims::{
-    At, Claim, Reported, Series, Timeline, TimestampBreach, TimestampFault, VersionClash, VersionFault,
-    misread,
+    At, Claim, RecordedVersion, Reported, Series, Timeline, TimestampBreach, TimestampFault, VersionClash,
+    VersionFault, misread,
 };
 
 /// What a diagram shows.
@@ -86,14 +86,17 @@ fn numbered(history: &History, found: Option<&Numbered>, claims: &mut Claims<'_>
         Some(Numbered::Log(findings)) => log::claim(history, history.log()?, findings, claims)?,
         Some(Numbered::Stream(found)) => stream::claim(history.stream()?, found, claims),
         None => {
+            let recorded = |version| RecordedVersion::of(history, version);
             let (first, second, fault) = match history.settled()?.err()? {
                 Clash::SameVersion(first, second) => (first, second, VersionFault::Same),
                 Clash::RealTime(first, second) => (first, second, VersionFault::RealTime),
-                Clash::Skipped(first, second, version) => (first, second, VersionFault::Skipped { version }),
+                Clash::Skipped(first, second, version) => {
+                    (first, second, VersionFault::Skipped { version: recorded(version) })
+                }
             };
             let clash = VersionClash {
-                first: (first, history.version(first)?),
-                second: (second, history.version(second)?),
+                first: (first, recorded(history.version(first)?)),
+                second: (second, recorded(history.version(second)?)),
                 fault,
             };
             claims.assert(Claim::Reported(Reported::Versions(clash)));

@@ -38,7 +38,7 @@ fn told(history: &History, op: OpId, wrote: &str) -> String {
     let object = object(history, op);
     let beside = |word: &str| object.as_ref().map_or(String::new(), |object| format!(" {word} {object}"));
     let (function, answer) = (history.function(op), history.answer(op));
-    let returned = value(history, history.returned(op), LONGEST);
+    let returned = super::returned(history, op, LONGEST);
     let is_nothing = history.micros(op).next().is_some_and(|micro| micro.value == Value::NULL);
     let of = |name: &str| object.clone().unwrap_or_else(|| format!("the {name}"));
     match function {

@@ -9,7 +9,8 @@ pub fn label(history: &History, op: OpId, longest: usize, names_object: bool) ->
         return call;
     }
     let steps: Vec<MicroOp> = history.micros(op).collect();
-    let (function, returned) = (history.function(op), value(history, history.returned(op), longest));
+    let function = history.function(op);
+    let returned = super::returned(history, op, longest);
     let object = super::object(history, op).filter(|_| names_object).map(|name| clip(&name, longest));
     let text = |micro: &MicroOp| found(history, micro.value, longest);
     let mut words: Vec<String> = match (function, &steps[..]) {

@@ -359,7 +359,7 @@ impl Wrong<'_> {
     }
 
     fn returned(&self, op: OpId) -> String {
-        value(self.history, self.history.returned(op), LONGEST)
+        crate::notation::returned(self.history, op, LONGEST)
     }
 
     /// The name of the object, or `the lock`.

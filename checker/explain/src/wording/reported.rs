@@ -10,7 +10,7 @@ mod timestamps;
 use super::{Told, each, with_lane, with_row};
 use crate::explanation::{Explanation, Lane, Name};
 use crate::find::Claims;
-use crate::notation::{LONGEST, embed, object, who};
+use crate::notation::{LONGEST, LONGEST_VERSION, embed, object, version_text, who};
 use crate::state::{Correction, State};
 use crate::subject::{SHOWN, Subject};
 use crate::text::clean;
@@ -107,14 +107,17 @@ fn tell(history: &History, breach: &Reported) -> Option<Told> {
         Reported::Contradiction { operations, position } => {
             (contradiction(history, operations, *position)?, None)
         }
-        Reported::Versions(VersionClash { first: (a, version), second: (b, _), fault }) => {
-            let (clash, instead) = match *fault {
+        Reported::Versions(VersionClash { first: (a, _), second: (b, _), fault }) => {
+            let version = history.version(*a)?;
+            let (clash, instead) = match fault {
                 VersionFault::Same => (Clash::SameVersion(*a, *b), "should have a version of its own".into()),
-                VersionFault::RealTime => {
-                    (Clash::RealTime(*a, *b), format!("should come after version {version}"))
-                }
-                VersionFault::Skipped { version } => {
-                    (Clash::Skipped(*a, *b, version), format!("skipped version {version}"))
+                VersionFault::RealTime => (
+                    Clash::RealTime(*a, *b),
+                    format!("should come after version {}", version_text(history, version)),
+                ),
+                VersionFault::Skipped { .. } => {
+                    let next = version.saturating_add(1);
+                    (Clash::Skipped(*a, *b, next), format!("skipped version {}", version_text(history, next)))
                 }
             };
             (clash.sentence(history), Some(instead))
@@ -168,6 +171,7 @@ fn lane(history: &History, row: &Timeline) -> Lane {
 
     let state = |mark: &Mark| match mark {
         Mark::Number(number) => State::Number((*number).into()),
+        Mark::Version(version) => State::Words(embed(version, LONGEST_VERSION)),
         Mark::Value(Some(value)) => State::Words(store::text(value.as_bytes())),
         Mark::Value(None) => State::Value(Datum::Null),
         Mark::Unchanged => State::Words("unchanged".into()),

@@ -292,14 +292,38 @@ impl HistoryBuilder {
         self.details.version_of.set(op, version);
     }
 
+    /// The version that `set_version` recorded.
+    #[must_use]
+    #[inline]
+    pub fn version(&self, op: OpId) -> Option<i64> {
+        self.details.version_of.get(op)
+    }
+
+    /// The operations that have a version, each with it.
+    pub fn versions(&self) -> impl Iterator<Item = (OpId, i64)> {
+        self.details.version_of.iter()
+    }
+
+    /// Forgets the version of an operation.
+    pub fn remove_version(&mut self, op: OpId) {
+        self.details.version_of.remove(op);
+    }
+
+    /// The line of a pushed operation.
+    #[must_use]
+    pub fn line(&self, op: OpId) -> u64 {
+        self.details.lines.get(op)
+    }
+
+    /// Whether [gaps between versions](Self::let_versions_skip) are allowed.
+    #[must_use]
+    pub fn versions_skip(&self) -> bool {
+        self.run.versions_skip
+    }
+
     /// Allows gaps between versions, because the system counts more than these operations.
     pub fn let_versions_skip(&mut self) {
         self.run.versions_skip = true;
-    }
-
-    /// Forgets all versions and returns how many there were. For inputs in which the field of that name meant something else.
-    pub fn forget_versions(&mut self) -> usize {
-        std::mem::take(&mut self.details.version_of).iter().count()
     }
 
     /// Moves all events so far to instant 0, because a list follows whose positions are its times.

@@ -148,6 +148,8 @@ impl History {
         if self.has_any_version() && !self.versions_skip() {
             mixer.add_bytes(b"consecutive");
         }
+        self.run.version_ranks.iter().for_each(|ranks| ranks.hash(mixer));
+        self.run.fence_ranks.iter().for_each(|ranks| ranks.hash(mixer));
         if let Some(stream) = &self.run.stream {
             write!(mixer, "{stream:?}").expect("it takes every text");
         }

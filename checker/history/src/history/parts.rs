@@ -10,6 +10,7 @@ use super::lines::Lines;
 use super::machines::ClockError;
 use super::names::Names;
 use super::provenance::Provenance;
+use super::ranks::Ranks;
 use super::versions::VersionColumn;
 use super::{
     Clock, Drain, Files, History, KeyId, LockId, MadeUpTimes, OpId, OperationLevel, ReplicaId, Value, Values,
@@ -114,6 +115,10 @@ parts! {
         versions_skip: bool => SparseVersions, "that versions may skip numbers";
         /// Each write with a version has happened, and no read with a version returned any other write.
         are_versions_supposed: bool => SupposedVersions, "supposed versions";
+        /// It belongs to the versions, so whatever keeps these must keep it.
+        version_ranks: Option<Arc<Ranks>> => RankedVersions, "versions that are not plain integers";
+        /// It belongs to the results in the same way.
+        fence_ranks: Option<Arc<Ranks>> => RankedFences, "fencing tokens that are not plain integers";
         /// No verdict of the engine depends on them.
         doubts: Option<Arc<dyn Any + Send + Sync>> => Doubts, "the assumptions of the parser";
         /// It has the same operations, with the same ids.

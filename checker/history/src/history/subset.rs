@@ -11,9 +11,9 @@ fn is_in_subset(field: HistoryField) -> bool {
     match field {
         Name | Spec | CustomType | RunSettings | Sources | Retries | EventTimes | CountsEvents
         | TimeNotation | TimeUnit | Resolution | MadeUp | Skew | Lanes | NoClients | SparseVersions
-        | SupposedVersions | Initial | InitialOf | Guards | VersionOrders | LineNumbers | Replicas
-        | Hints | Results | Deadlines | LeaseEnds | Levels | Versions | Impossibilities | Deletes
-        | CutOff | Crashes | ReplicaLogs | SessionOrder => true,
+        | SupposedVersions | RankedVersions | RankedFences | Initial | InitialOf | Guards | VersionOrders
+        | LineNumbers | Replicas | Hints | Results | Deadlines | LeaseEnds | Levels | Versions
+        | Impossibilities | Deletes | CutOff | Crashes | ReplicaLogs | SessionOrder => true,
         // These refer to operations by the ids of the whole.
         Doubts | Original | Store | Offsets | Stream | Protocol | Drains => false,
         // These qualify the verdict on the whole. An excerpt would also excuse the reads whose writes are left out.

@@ -216,8 +216,10 @@ impl Plan {
 fn is_in_encoding(field: HistoryField) -> bool {
     use HistoryField::*;
     match field {
-        Name | Spec | Sources | Retries | Excerpt | SparseVersions | SupposedVersions | Doubts
-        | LineNumbers | Hints | Results | Versions | Impossibilities | Deletes => true,
+        Name | Spec | Sources | Retries | Excerpt | SparseVersions | SupposedVersions | RankedVersions
+        | RankedFences | Doubts | LineNumbers | Hints | Results | Versions | Impossibilities | Deletes => {
+            true
+        }
         // The messages say the same.
         LogicalTimes | SessionOrder | Lanes => false,
         // The encoding has instants and keys of its own.

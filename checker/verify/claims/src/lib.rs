@@ -22,7 +22,9 @@ pub use claim::reported::log::LogBreach;
 pub use claim::reported::series::{Mark, Series, Timeline, moment};
 pub use claim::reported::store::{StoreBreach, StoreFault, Stored};
 pub use claim::reported::stream::{StreamBreach, StreamFault};
-pub use claim::reported::{Misread, Reported, TimestampBreach, TimestampFault, VersionClash, VersionFault};
+pub use claim::reported::{
+    Misread, RecordedVersion, Reported, TimestampBreach, TimestampFault, VersionClash, VersionFault,
+};
 pub use claim::transactions::{Access, Anomaly, Count, Dependency, Edge, Evidence, ReadFault, VersionOrder};
 pub use claim::{At, Claim, Step, cited, shown};
 pub use numbered::Transactions;

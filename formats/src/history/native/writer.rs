@@ -17,8 +17,10 @@ pub(crate) fn support(field: HistoryField) -> Support {
     match field {
         Name | Spec | RunSettings | CountsEvents | TimeNotation | TimeUnit | Lanes | NoClients | Excerpt
         | SparseVersions | Initial | InitialOf | Guards | VersionOrders | Replicas | LogicalTimes | Hints
-        | Results | Deadlines | LeaseEnds | Levels | Versions | Impossibilities | Deletes | Drains
-        | Crashes | Annotations | ReplicaLogs | SessionOrder => Support::Holds,
+        | Results | Deadlines | LeaseEnds | Levels | Versions | RankedVersions | RankedFences
+        | Impossibilities | Deletes | Drains | Crashes | Annotations | ReplicaLogs | SessionOrder => {
+            Support::Holds
+        }
         CustomType | Sources | Retries | EventTimes | Resolution | MadeUp | Skew | SupposedVersions
         | Doubts | Original | Protocol | LineNumbers | SettledVersions | CutOff => Support::Drops,
         Store | Offsets | Stream => Support::Refuses,
@@ -292,7 +294,9 @@ fn rest(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError
     if let Some(answer) = history.answer(op).filter(|_| history.function(op) != Function::Call) {
         _ = write!(text, ",\"ok\":{answer}");
     }
-    if history.returned(op).is_known() {
+    if let Some(fence) = history.ranked_fence(op) {
+        _ = write!(text, ",\"fence\":{fence}");
+    } else if history.returned(op).is_known() {
         let name = if history.function(op) == Function::Acquire { "fence" } else { "result" };
         member(history, text, name, history.returned(op));
     }
@@ -314,7 +318,10 @@ fn rest(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError
         _ = write!(text, ",\"hint\":{hint}");
     }
     if let Some(version) = history.version(op) {
-        _ = write!(text, ",\"version\":{version}");
+        _ = match history.version_ranks().and_then(|ranks| ranks.json(version)) {
+            Some(recorded) => write!(text, ",\"version\":{recorded}"),
+            None => write!(text, ",\"version\":{version}"),
+        };
     }
     text.push_str("}\n");
     Ok(())

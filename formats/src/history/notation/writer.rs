@@ -27,13 +27,13 @@ pub(crate) fn support(field: HistoryField) -> Support {
             Support::Holds
         }
         // They say nothing without the versions, which are refused.
-        SparseVersions | SupposedVersions => Support::Holds,
+        SparseVersions | SupposedVersions | RankedVersions => Support::Holds,
         // Annotations become comments.
         CustomType | RunSettings | Sources | Retries | EventTimes | CountsEvents | TimeNotation
         | TimeUnit | Resolution | MadeUp | Skew | Lanes | Excerpt | Doubts | Original | Protocol
         | LineNumbers | Hints | SettledVersions | CutOff | Annotations => Support::Drops,
         NoClients | Store | Offsets | Stream | VersionOrders | Replicas | LogicalTimes | Deadlines
-        | LeaseEnds | Levels | Versions | Impossibilities | ReplicaLogs => Support::Refuses,
+        | LeaseEnds | Levels | Versions | RankedFences | Impossibilities | ReplicaLogs => Support::Refuses,
     }
 }
 

@@ -20,6 +20,13 @@ impl VersionColumn {
         self.0[op.index()] = Some(version);
     }
 
+    pub(in crate::history) fn remove(&mut self, op: OpId) {
+        if let Some(version) = self.0.get_mut(op.index()) {
+            *version = None;
+        }
+        while self.0.pop_if(|last| last.is_none()).is_some() {}
+    }
+
     pub(in crate::history) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

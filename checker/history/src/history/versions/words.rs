@@ -30,7 +30,7 @@ impl Clash {
     #[must_use]
     pub fn sentence(self, history: &History) -> String {
         let name = |op: OpId| name(history, op);
-        let version = |op: OpId| history.version(op).unwrap_or_default();
+        let version = |op: OpId| history.version_text(history.version(op).unwrap_or_default());
 
         match self {
             Self::SameVersion(a, b) => {
@@ -44,9 +44,10 @@ impl Clash {
                 version(early)
             ),
             Self::Skipped(before, after, skipped) => format!(
-                "nobody can have made version {skipped}, between {} of version {} and {} of version {}: no write of \
+                "nobody can have made version {}, between {} of version {} and {} of version {}: no write of \
                  unknown outcome is left that began in time (where the system skips numbers, the header says \
                  \"versions\":\"sparse\")",
+                history.version_text(skipped),
                 name(before),
                 version(before),
                 name(after),

@@ -147,11 +147,12 @@ fn is_kept(field: HistoryField) -> bool {
     match field {
         Name | RunSettings | Sources | Retries | EventTimes | CountsEvents | TimeNotation | TimeUnit
         | Resolution | MadeUp | Skew | Lanes | NoClients | Excerpt | SparseVersions | SupposedVersions
-        | Doubts | Original | Store | Offsets | Stream | Protocol | LineNumbers | Replicas | LogicalTimes
-        | Hints | Levels | Versions | SettledVersions | Impossibilities | CutOff | Crashes | Annotations
-        | ReplicaLogs | SessionOrder => true,
+        | RankedVersions | Doubts | Original | Store | Offsets | Stream | Protocol | LineNumbers
+        | Replicas | LogicalTimes | Hints | Levels | Versions | SettledVersions | Impossibilities
+        | CutOff | Crashes | Annotations | ReplicaLogs | SessionOrder => true,
         // The steps of the type have turned these into states and roles.
-        Spec | CustomType | Initial | InitialOf | Results | Deadlines | LeaseEnds | Deletes | Drains => false,
+        Spec | CustomType | Initial | InitialOf | Results | RankedFences | Deadlines | LeaseEnds
+        | Deletes | Drains => false,
         // Calls take no locks, and write no recorded versions.
         Guards | VersionOrders => false,
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use series::Timeline;
 use store::StoreBreach;
 use stream::StreamBreach;
-use tribunal_history::history::{Datum, OpId};
+use tribunal_history::history::{Datum, History, OpId};
 use tribunal_protocols::reason::Reason;
 
 /// A contradiction among the numbers or events that were reported, or a row of them.
@@ -46,13 +46,30 @@ pub enum Reported {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub struct VersionClash {
     /// Two operations with their versions.
-    pub first: (OpId, i64),
-    pub second: (OpId, i64),
+    pub first: (OpId, RecordedVersion),
+    pub second: (OpId, RecordedVersion),
     #[serde(flatten)]
     pub fault: VersionFault,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
+/// A version as it was recorded.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[serde(untagged)]
+pub enum RecordedVersion {
+    Integer(i64),
+    /// In a history whose versions are not all plain integers.
+    Text(String),
+}
+
+impl RecordedVersion {
+    /// What a version of this history stands for.
+    #[must_use]
+    pub fn of(history: &History, version: i64) -> Self {
+        history.version_ranks().map_or(Self::Integer(version), |ranks| Self::Text(ranks.text(version)))
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
 #[serde(tag = "fault", rename_all = "kebab-case")]
 pub enum VersionFault {
     /// Both made their version, and it is the same.
@@ -60,7 +77,7 @@ pub enum VersionFault {
     /// The first ended before the second began, but its version comes after the second's.
     RealTime,
     /// Nobody can have made this version, which lies between theirs.
-    Skipped { version: i64 },
+    Skipped { version: RecordedVersion },
 }
 
 /// A transaction breaks the promise of this name about the timestamps of its store.

@@ -7,7 +7,7 @@ pub use timestamps::misread;
 use super::Verifier;
 use super::facts::{Checked, Fault, refuted, require};
 use crate::claim::reported::series::Timeline;
-use crate::claim::reported::{Reported, VersionClash, VersionFault, numbers};
+use crate::claim::reported::{RecordedVersion, Reported, VersionClash, VersionFault, numbers};
 use tribunal_history::history::{Clash, History, OpId, Outcome};
 use tribunal_history::model::Model;
 use tribunal_protocols::reason::Reason;
@@ -113,15 +113,17 @@ fn pass(log: &Log, finding: &FirstAnomaly, polls: [OpId; 2]) -> bool {
 }
 
 fn are_clashing(history: &History, clash: &VersionClash) -> bool {
-    let VersionClash { first: (a, of_a), second: (b, of_b), fault } = *clash;
-    let has = |op, version| history.outcome(op) == Outcome::Ok && history.version(op) == Some(version);
+    let VersionClash { first: (a, _), second: (b, _), ref fault } = *clash;
+    let confirmed = |(op, claimed): &(OpId, RecordedVersion)| {
+        let version = history.version(*op).filter(|_| history.outcome(*op) == Outcome::Ok)?;
+        (RecordedVersion::of(history, version) == *claimed).then_some(version)
+    };
+    let Some((of_a, of_b)) = confirmed(&clash.first).zip(confirmed(&clash.second)) else { return false };
     let object = |op| history.micros(op).next().map(|micro| (micro.key(), micro.lock()));
     // Whether the versions of two objects are comparable, and what fills a gap, depends on the whole history.
     let is_found = |clash| history.settled().and_then(Result::err) == Some(clash);
 
     a != b
-        && has(a, of_a)
-        && has(b, of_b)
         && match fault {
             VersionFault::Same => {
                 of_a == of_b
@@ -134,6 +136,9 @@ fn are_clashing(history: &History, clash: &VersionClash) -> bool {
                     && (of_a, history.changed_nothing(a)) > (of_b, history.changed_nothing(b))
                     && (object(a) == object(b) || is_found(Clash::RealTime(a, b)))
             }
-            VersionFault::Skipped { version } => is_found(Clash::Skipped(a, b, version)),
+            VersionFault::Skipped { version } => {
+                let next = of_a.saturating_add(1);
+                *version == RecordedVersion::of(history, next) && is_found(Clash::Skipped(a, b, next))
+            }
         }
 }

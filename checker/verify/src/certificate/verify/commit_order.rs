@@ -48,6 +48,7 @@ fn check_versions_differ(history: &History, order: &[OpId]) -> Result<(), Fault>
             if matches!(step.function, Function::Write | Function::Append | Function::Inc)
                 && let Some(other) = makers.insert((step.key(), version), op).filter(|&other| other != op)
             {
+                let version = history.version_text(version);
                 return Err(Fault::Refuted(format!(
                     "operations {other} and {op} both made version {version}"
                 )));

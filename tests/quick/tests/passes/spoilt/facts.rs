@@ -232,7 +232,8 @@ pub(super) fn twins(field: HistoryField) -> Vec<Twins> {
         SessionOrder => vec![changed(FRESH, ["2,\"start\":40", "1,\"start\":40"], STRONG)],
 
         // Only reports use these.
-        Name | Sources | Retries | LineNumbers | Resolution | MadeUp | Hints => Vec::new(),
+        Name | Sources | Retries | LineNumbers | Resolution | MadeUp | Hints | RankedVersions
+        | RankedFences => Vec::new(),
         // It says what is not known.
         CountsEvents => Vec::new(),
         // Only the engine and the pipeline set these.

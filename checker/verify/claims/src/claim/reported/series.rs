@@ -43,6 +43,8 @@ pub enum Series {
 #[serde(rename_all = "kebab-case")]
 pub enum Mark {
     Number(i64),
+    /// A version that is no plain integer, as it was recorded.
+    Version(String),
     /// `None` after a delete.
     Value(Option<String>),
     /// No commit has been acknowledged.
@@ -107,7 +109,11 @@ impl Timeline {
     fn changes(&self, history: &History) -> Vec<Change> {
         let told = |op: OpId| {
             let rank = position(history, op).filter(|_| history.outcome(op) == Outcome::Ok)?;
-            Some(Change { rank, since: history.end(op), mark: Mark::Number(rank) })
+            let mark = match history.version_ranks() {
+                Some(ranks) => Mark::Version(ranks.text(rank)),
+                None => Mark::Number(rank),
+            };
+            Some(Change { rank, since: history.end(op), mark })
         };
         let counts = |op: &OpId| Some(*op) != self.without;
         let shown = self.shown.iter().copied().filter(counts);
