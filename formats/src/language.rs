@@ -4,6 +4,7 @@
 pub(crate) mod absent;
 pub(crate) mod assumption;
 pub(crate) mod clock;
+pub(crate) mod combined_clients;
 pub(crate) mod error_texts;
 pub(crate) mod hints;
 pub(crate) mod identifiers;
@@ -13,6 +14,7 @@ pub(crate) mod ledger;
 pub(crate) mod meaning;
 pub(crate) mod numerals;
 pub(crate) mod order;
+pub(crate) mod ordinals;
 pub(crate) mod risk;
 pub(crate) mod roles;
 pub(crate) mod stamps;

@@ -47,7 +47,10 @@ impl Alternative {
             }
             Method::NoEffect(ops) => history.supposing(ops.iter().map(|&op| (op, Some(false)))),
             Method::Timeouts(changes) => violations::with_timeouts(history, changes)?,
-            Method::Versions(versions) => history.clone().with_versions(versions.iter().copied(), true),
+            Method::Versions(versions, ranks) => history
+                .clone()
+                .with_versions(versions.iter().copied(), true)
+                .with_version_ranks(ranks.clone()),
             Method::NoLevels => history.clone().with_levels([]),
             Method::Expiry if checked == Some(SpecKind::Register) => {
                 with_failed(history, &may_find_expired(history))

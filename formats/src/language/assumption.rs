@@ -70,8 +70,8 @@ pub(crate) enum Method {
     NoEffect(Vec<OpId>),
     /// These operations get other outcomes, and that of each other failed update is unknown.
     Timeouts(Vec<Change>),
-    /// These operations have these versions, which may skip numbers.
-    Versions(Arc<[(OpId, i64)]>),
+    /// These operations have these versions, which may skip numbers, and may be ranks.
+    Versions(Arc<[(OpId, i64)]>, Option<Arc<tribunal_history::history::Ranks>>),
     /// All operations are linearizable.
     NoLevels,
     /// Values may expire.
@@ -233,7 +233,7 @@ impl Alternative {
             Method::Outcomes(_)
                 | Method::Refused(_)
                 | Method::NoEffect(_)
-                | Method::Versions(_)
+                | Method::Versions(..)
                 | Method::NoLevels
                 | Method::Nothing { .. }
                 | Method::ByClock

@@ -75,8 +75,14 @@ fn keep_spelling(field: &str, value: &mut Datum, mapping: &Mapping, spelled: imp
 
 /// Whether the field at a path holds a name, or may become a part of one.
 pub(crate) fn is_name(path: &str, mapping: &Mapping) -> bool {
+    // As floats, two versions or fencing tokens could become equal.
+    let keeps_spelling = |member: Member| {
+        member.holds_name()
+            || member == Member::Fence
+            || member == Member::Version && mapping.versions.is_some()
+    };
     if let Some(place) = mapping.places().find(|place| place.paths.iter().any(|own| **own == *path)) {
-        return place.member.map_or([TXN, REQUEST].contains(&&*place.role), Member::holds_name);
+        return place.member.map_or([TXN, REQUEST].contains(&&*place.role), keeps_spelling);
     }
     if mapping.places().flat_map(|place| &place.paths).any(|inner| is_below(inner, path)) {
         return false;
@@ -91,7 +97,7 @@ pub(crate) fn is_name(path: &str, mapping: &Mapping) -> bool {
         return name == Member::Key.name();
     }
     match Member::called(name) {
-        Some(member) => member.holds_name(),
+        Some(member) => keeps_spelling(member),
         None => {
             name == TXN || names::is_request_id(name) || may_be_key(name) || word(name) == Some(Word::Object)
         }

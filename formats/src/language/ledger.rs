@@ -361,8 +361,8 @@ impl Ledger {
     }
 
     /// Keeps the version of an operation, which the check does not use.
-    pub(crate) fn unclaimed_version(&mut self, op: OpId, version: i64) {
-        self.versions.cells.push((op, Datum::Int(version)));
+    pub(crate) fn unclaimed_version(&mut self, op: OpId, version: Datum) {
+        self.versions.cells.push((op, version));
     }
 
     /// Decides about a field of records that are no operations, such as a header.

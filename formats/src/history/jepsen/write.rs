@@ -9,6 +9,7 @@ use crate::edn::{self, Lexer};
 use crate::error::WriteError;
 use crate::format::Format;
 use crate::history::support::Support;
+use crate::json::Token;
 use order::{Mark, marks};
 use std::io::{self, Write};
 use tribunal_history::history::units::SECOND;
@@ -21,8 +22,8 @@ pub(crate) fn support(field: HistoryField, history: &History) -> Support {
     use HistoryField::*;
     match field {
         // Times are written in nanoseconds, as Jepsen's are.
-        EventTimes | CountsEvents | TimeNotation | TimeUnit | Results | Levels | Deletes | Drains
-        | Annotations | SessionOrder => Support::Holds,
+        EventTimes | CountsEvents | TimeNotation | TimeUnit | Results | RankedFences | Levels | Deletes
+        | Drains | Annotations | SessionOrder => Support::Holds,
         // These are the nodes that the clients of the run were connected to.
         Replicas if history.is_of_run() => Support::Drops,
         Name | Spec | CustomType | RunSettings | Sources | Retries | Resolution | MadeUp | Skew | Lanes
@@ -30,7 +31,7 @@ pub(crate) fn support(field: HistoryField, history: &History) -> Support {
             Support::Drops
         }
         // They say nothing without the versions, which are refused.
-        SparseVersions | SupposedVersions => Support::Holds,
+        SparseVersions | SupposedVersions | RankedVersions => Support::Holds,
         InitialOf if history.initial_values().all(|(_, value)| value == Value::NULL) => Support::Holds,
         NoClients | Store | Offsets | Stream | Initial | InitialOf | Guards | VersionOrders | Replicas
         | LogicalTimes | Deadlines | LeaseEnds | Versions | Impossibilities | Crashes | ReplicaLogs => {
@@ -149,7 +150,10 @@ impl Writer<'_> {
         if history.shared(op) {
             self.out.write_all(b", :mode :shared")?;
         }
-        if is_result && history.returned(op).is_known() {
+        if let Some(fence) = history.ranked_fence(op).filter(|_| is_result) {
+            self.out.write_all(b", :fence ")?;
+            edn::write(&Token::Raw(fence).spelled().unwrap_or(Datum::Null), self.out)?;
+        } else if is_result && history.returned(op).is_known() {
             let name = if history.function(op) == Function::Acquire { "fence" } else { "result" };
             write!(self.out, ", :{name} ")?;
             self.datum(history.returned(op))?;

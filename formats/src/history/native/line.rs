@@ -12,6 +12,7 @@ mod impossible;
 mod order;
 mod records;
 mod time;
+mod versions;
 
 pub(super) use event::no_event;
 pub(super) use records::scalar;
@@ -128,6 +129,7 @@ pub(super) struct Draft<'s> {
     appended: Vec<(OpId, Value)>,
     /// Answers to an acquire that say more than that it was taken.
     fences: u64,
+    pending: versions::Pending,
     ids: Ids,
     retries: Retries,
     /// Its processes were made up.
@@ -184,6 +186,7 @@ impl<'s> Draft<'s> {
             unanswered_insert: None,
             appended: Vec::new(),
             fences: 0,
+            pending: versions::Pending::default(),
             ids: Ids::default(),
             retries: Retries::default(),
             lacks_clients: false,

@@ -110,7 +110,7 @@ kinds! {
         "it does not matter",
         "it is that result, or the update was refused";
     UnusedVersion:
-        "an unused `version` or `revision` whose integers change with the updates",
+        "an unused `version` or `revision` whose ordered values change with the updates",
         "it does not matter",
         "it holds [the versions that the store reported](advanced/versions.md#versions-on-any-operation)";
     UnusedField:

@@ -45,9 +45,7 @@ pub(crate) fn is_taken(
         // By itself, a null there may be the previous value.
         Member::Old => seen == Seen::Null && has(Member::New) || verb == Verb::Is(Function::Cas),
         Member::New => seen == Seen::Null || verb == Verb::Is(Function::Cas),
-        Member::Fence => {
-            seen == Seen::Null || function == Function::Acquire && seen == Seen::Int && event != Some(true)
-        }
+        Member::Fence => seen == Seen::Null || function == Function::Acquire && event != Some(true),
         Member::Permits => seen == Seen::Null || function.is_sync() && seen == Seen::Int,
         Member::Key | Member::Lock | Member::Mode => seen == Seen::Null || function != Function::Txn,
         Member::Value => seen == Seen::Null || verb != Verb::Delete || event.is_some(),

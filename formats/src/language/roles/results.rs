@@ -203,7 +203,11 @@ fn sum(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
 }
 
 fn fence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
-    is_only_on(column, context, &[Function::Acquire]).then(|| integers(column))??;
+    let is_declared = Member::called(&column.name) == Some(Member::Fence)
+        || context.mapping.paths(Member::Fence).contains(&column.name);
+    if !is_only_on(column, context, &[Function::Acquire]) || !is_declared && integers(column).is_none() {
+        return None;
+    }
     let fences: Vec<_> =
         context.by_start().filter_map(|op| Some((context.object(op), column.get(op)?))).collect();
     let mut last = FxHashMap::default();
@@ -212,7 +216,8 @@ fn fence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         .filter(|&&(lock, fence)| last.insert(lock, fence).is_some_and(|last| last >= fence))
         .count();
 
-    let fits = names_fence(&column.name) || fences.len() >= MANY && falls * MANY <= fences.len();
+    let fits =
+        is_declared || names_fence(&column.name) || fences.len() >= MANY && falls * MANY <= fences.len();
     fits.then(|| Reading::of_field(column, Member::Fence.name(), "it is the fence", Risk::Both))
 }
 

@@ -148,6 +148,7 @@ fn fits_options(source: &Source<'_>) -> bool {
     matches!(source.format, Format::Native | Format::Table)
         && !options.mapping.needs_all_records()
         && !options.mapping.moves_fields()
+        && !options.mapping.combines_fields()
         && options.keyed != Some(true)
         && options.types.is_empty()
         && !options.takes_any_call()

@@ -74,6 +74,7 @@ impl Draft<'_> {
 
         let is_simple = options.keyed != Some(true) && options.mapping.quoted_numbers != Some(true);
         let is_simple = is_simple && !options.mapping.moves_fields() && self.converted.is_none();
+        let is_simple = is_simple && !options.mapping.combines_fields();
         if is_simple && self.error.is_none() && self.followed.is_none() {
             scratch.mapped.learn(record, &options.mapping, self.ledger.count() != warnings);
         }
