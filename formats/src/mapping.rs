@@ -107,8 +107,10 @@ pub(crate) struct Place {
     pub(crate) role: Box<str>,
     /// The field of that name, if it is not [`DURATION`], [`TXN`], [`REQUEST`] or an argument of a data type.
     pub(crate) member: Option<Member>,
-    /// A key or a lock consists of all of these that a record has. Any other field is the first that it has.
+    /// A key or a lock consists of all of these that a record has. Any other field is the first that it has, unless it is combined.
     pub(crate) paths: Vec<Box<str>>,
+    /// The field consists of the values at all paths, in their order. It is one of [`COMBINABLE`].
+    pub(crate) is_combined: bool,
 }
 
 /// The role of the field that says how long an operation took.
@@ -126,9 +128,24 @@ pub(crate) const REQUEST: &str = "request";
 /// The functions that begin and end a transaction of statements.
 pub(crate) const MARKERS: [&str; 3] = ["begin", "commit", "abort"];
 
+/// The key of the entry that makes one field of several: `version = { combine = ["wall", "logical"] }`.
+pub(crate) const COMBINE: &str = "combine";
+
+/// The fields that may have that entry.
+pub(crate) const COMBINABLE: [Member; 3] = [Member::Process, Member::Version, Member::Fence];
+
 impl Place {
     pub(crate) fn new(role: &str, path: &str) -> Self {
-        Self { role: role.into(), member: Member::from_name(role), paths: vec![path.into()] }
+        Self {
+            role: role.into(),
+            member: Member::from_name(role),
+            paths: vec![path.into()],
+            is_combined: false,
+        }
+    }
+
+    pub(crate) fn combined(member: Member, paths: Vec<Box<str>>) -> Self {
+        Self { role: member.name().into(), member: Some(member), paths, is_combined: true }
     }
 }
 
@@ -255,7 +272,16 @@ impl Mapping {
     }
 
     /// This mapping after a user has added the entries of a hint to it.
-    pub(crate) fn with(mut self, hint: Self) -> Self {
+    pub(crate) fn with(mut self, mut hint: Self) -> Self {
+        // Inference adds a path by repeating the known ones, which would turn the parts of a field into alternatives.
+        let splits = |place: &Place, own: &Place| {
+            own.is_combined
+                && !place.is_combined
+                && own.role == place.role
+                && place.paths.starts_with(&own.paths)
+        };
+        hint.fields.retain(|place| !self.fields.iter().any(|own| splits(place, own)));
+
         self.fields.retain(|place| !hint.has_role(&place.role));
         self.fields.extend(hint.fields);
         self.functions.extend(hint.functions);
@@ -373,6 +399,11 @@ impl Mapping {
         self.rules
             .iter()
             .any(|Rule { then, .. }| then.drop || !then.fields.is_empty() || then.columns.is_some())
+    }
+
+    /// Whether it makes a client, a version or a fencing token of several fields.
+    pub(crate) fn combines_fields(&self) -> bool {
+        self.places().any(|place| place.is_combined)
     }
 
     /// The data types that its rules give to some records.

@@ -3,8 +3,8 @@
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::json;
 use crate::mapping::{
-    DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule, TXN, Test,
-    Unconfirmed, Versions, is_built_in, is_function,
+    COMBINABLE, COMBINE, DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule,
+    TXN, Test, Unconfirmed, Versions, is_built_in, is_function,
 };
 use crate::names::Member;
 use std::collections::BTreeSet;
@@ -178,10 +178,32 @@ impl Parser<'_> {
     fn places(&mut self, item: &Item<'_>) -> Result<Vec<Place>, FormatError> {
         let mut places = Mapping::default();
         for (role, paths) in self.table(item)? {
+            if paths.get_ref().is_table() {
+                places.fields.push(self.combined(role.get_ref(), paths)?);
+                continue;
+            }
             let paths = self.field(role.get_ref(), role.span().start, paths)?;
             paths.iter().for_each(|path| places.add_field(role.get_ref(), path));
         }
         Ok(places.fields)
+    }
+
+    /// A standard field that consists of several.
+    fn combined(&self, role: &str, item: &Item<'_>) -> Result<Place, FormatError> {
+        let Some(member) = Member::from_name(role).filter(|member| COMBINABLE.contains(member)) else {
+            let combinable = COMBINABLE.map(Member::name).join(", ");
+            return Err(self
+                .wrong(item, "a path, or a list of paths")
+                .help(format!("`{COMBINE}` is for {combinable}; a key or a lock combines a plain list")));
+        };
+        let paths = match only_entry(item) {
+            Some((COMBINE, paths)) => self.paths(paths)?,
+            _ => Vec::new(),
+        };
+        if paths.len() < 2 || BTreeSet::from_iter(&paths).len() < paths.len() {
+            return Err(self.wrong(item, "two or more different paths, as in { combine = [\"a\", \"b\"] }"));
+        }
+        Ok(Place::combined(member, paths))
     }
 
     /// The paths of a standard field.

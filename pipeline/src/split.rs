@@ -65,6 +65,8 @@ impl Obstacle {
             Some(Self::total("at_most counts the reads of all keys together"))
         } else if Outline::joins_rows(&reader.options()) {
             Some(Self::total("the mapping relates rows of different keys"))
+        } else if outline.has_combined_clients() {
+            Some(Self::total("the mapping makes the client of an event from several fields"))
         } else if uses_times(model) && has_clock_error(reader) {
             Some(Self::to_a_pass("under a clock error, the order of a client's calls joins its keys"))
         } else {

@@ -1,6 +1,7 @@
 //! Entries that a message offers, as values. Only this file knows their wording.
 
 use super::{Mapping, Place, Rule, Units};
+use crate::names::Member;
 use std::sync::{Arc, OnceLock};
 use tribunal_history::advice::{Message, Notice, Phrase, Remedy, Setting, say};
 use tribunal_history::history::units;
@@ -35,6 +36,10 @@ impl Hint {
 
     pub(crate) fn field(case: impl Into<Phrase>, role: &str, path: &str) -> Self {
         Self::new(case, Mapping { fields: vec![Place::new(role, path)], ..Mapping::default() })
+    }
+
+    pub(crate) fn combining(case: impl Into<Phrase>, member: Member, paths: Vec<Box<str>>) -> Self {
+        Self::new(case, Mapping { fields: vec![Place::combined(member, paths)], ..Mapping::default() })
     }
 
     pub(crate) fn function(recorded: &str, meant: &str) -> Self {

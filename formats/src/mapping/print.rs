@@ -1,6 +1,6 @@
 //! Writes a mapping as TOML, which [`parse`](super::parse) reads back as the same mapping.
 
-use super::{DURATION, Effect, Hint, Mapping, Pattern, Place, Rule, Test, Units, Versions};
+use super::{COMBINE, DURATION, Effect, Hint, Mapping, Pattern, Place, Rule, Test, Units, Versions};
 use std::fmt::{self, Write as _};
 use tribunal_history::history::{Datum, units};
 
@@ -144,7 +144,10 @@ fn comments(lines: &[String]) -> impl Iterator<Item = String> {
 }
 
 fn entry_of(place: &Place) -> String {
-    format!("{} = {}", inline_key(&place.role), one_or_list(place.paths.iter().map(|path| string(path))))
+    let paths = place.paths.iter().map(|path| string(path));
+    let value =
+        if place.is_combined { format!("{{ {COMBINE} = {} }}", list(paths)) } else { one_or_list(paths) };
+    format!("{} = {value}", inline_key(&place.role))
 }
 
 fn table(entries: impl Iterator<Item = String>) -> String {

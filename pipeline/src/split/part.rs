@@ -8,7 +8,7 @@ use crate::qualify::lost_order::LostOrder;
 use crate::qualify::written_values::WrittenValues;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use tribunal_checker::history::{Datum, History, KeyId, LockId, Outcome, ProcessId, Value};
+use tribunal_checker::history::{Datum, History, HistoryField, KeyId, LockId, Outcome, ProcessId, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_formats::columns::outline::{Inferences, digest};
@@ -66,6 +66,9 @@ fn obstacle_of_features(history: &History) -> Option<Obstacle> {
         Some(Obstacle::total("a client has several calls in flight"))
     } else if history.widened_by().is_some() {
         Some(Obstacle::total(WIDENED))
+    } else if HistoryField::RankedVersions.is_in(history) || HistoryField::RankedFences.is_in(history) {
+        // Each part has ranked its own, and has not seen whether the others have the same form.
+        Some(Obstacle::total("its versions or fencing tokens are not plain integers"))
     } else if history.has_levels() {
         Some(Obstacle::to_a_pass("at a weaker level, the order of a client's calls joins its keys"))
     } else {

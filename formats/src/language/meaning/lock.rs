@@ -46,22 +46,24 @@ impl Words<'_> {
         }
     }
 
-    /// The fence that an acquire answered with: a number, by itself or under that name.
+    /// The fencing token that an acquire returned: any value under that name, or an integer as its result.
     pub(super) fn fence(&self, builder: &mut HistoryBuilder) -> Option<Value> {
-        let (event, tape) = (self.event, self.event.tape());
-        let number = |node: Node| matches!(tape.token(node), Token::Int(_)).then_some(node);
-        let inside = |node: Node| match tape.datum(event.bytes, node) {
-            Datum::Map(pairs) => names::field(&pairs, "fence").cloned(),
-            _ => None,
+        let event = self.event;
+        let tape = event.tape();
+        let is_acquire = self.verb.function() == Function::Acquire;
+        let is_integer = |node: &Node| matches!(tape.token(*node), Token::Int(_));
+
+        let named = event.node(Name::Fence).filter(|&node| tape.token(node) != Token::Nil);
+        let fence = named.filter(|_| is_acquire).or(named.or(event.node(Name::Result)).filter(is_integer));
+        if let Some(fence) = fence {
+            return Some(self.name(fence, builder));
+        }
+        let Datum::Map(fields) = tape.datum(event.bytes, event.node(Name::Result).or(self.parts.value)?)
+        else {
+            return None;
         };
-        if let Some(fence) = event.node(Name::Fence).or_else(|| event.node(Name::Result)).and_then(number) {
-            return Some(self.intern(fence, builder));
-        }
-        let value = event.node(Name::Result).or(self.parts.value)?;
-        match inside(value)? {
-            Datum::Int(fence) => Some(builder.int(fence)),
-            _ => None,
-        }
+        let inner = names::field(&fields, "fence").filter(|&fence| *fence != Datum::Null)?;
+        (is_acquire || matches!(inner, Datum::Int(_))).then(|| builder.datum(inner))
     }
 
     /// How many permits an acquire or release is about, if it says so.

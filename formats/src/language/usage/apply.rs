@@ -39,6 +39,12 @@ fn is_for_rules(path: &str, mapping: &Mapping) -> bool {
 }
 
 fn place_all(row: &mut Record, places: &[Place]) {
+    for place in places.iter().filter(|place| place.is_combined) {
+        if let Some(member) = place.member {
+            combine(row, member, &place.paths, places);
+        }
+    }
+
     // A lock takes its parts first, because a key may share them.
     let is_lock = |place: &&Place| place.member == Some(Member::Lock);
     for place in places.iter().filter(is_lock).chain(places.iter().filter(|place| !is_lock(place))) {
@@ -46,6 +52,7 @@ fn place_all(row: &mut Record, places: &[Place]) {
             Some(member @ (Member::Key | Member::Lock)) if place.paths.len() > 1 => {
                 compose(row, member, &place.paths);
             }
+            _ if place.is_combined => {}
             _ => _ = place.paths.iter().any(|path| assign(row, place, path)),
         }
     }
@@ -273,6 +280,56 @@ fn compose(row: &mut Record, member: Member, paths: &[Box<str>]) {
     let Some(key) = (if parts.len() > 1 { Some(Datum::List(parts)) } else { parts.pop() }) else { return };
     row.release(member);
     row.fields.push(Field { is_placed: true, ..Field::new(member, key, places[0]) });
+}
+
+/// Makes a client, a version or a fencing token of several fields. A missing part is null, so that the others keep their positions.
+///
+/// A part may have a second role, as the client that breaks the ties of a Lamport clock does. It then stays in the record.
+fn combine(row: &mut Record, member: Member, paths: &[Box<str>], places: &[Place]) {
+    use Member::{End, Key, Lock, Process, Replica, Start, Value};
+    let mut parts = Vec::new();
+    let mut own_position = None;
+    for path in paths {
+        let Some((at, rest)) = locate(row, path) else {
+            parts.push(Datum::Null);
+            continue;
+        };
+        let field = &row.fields[at];
+        let part = inside(&field.value, rest).cloned().unwrap_or(Datum::Null);
+        let role = field.member.filter(|&role| role != member && rest.is_none());
+        let has_role = matches!(role, Some(Process | Replica | Key | Lock | Value | Start | End));
+        let users = Vec::from_iter(places.iter().filter(|place| place.paths.contains(path)));
+
+        if part != Datum::Null && !has_role && users.len() == 1 {
+            own_position.get_or_insert(field.at);
+        }
+        let is_last_use = users.iter().all(|place| place.is_combined)
+            && users.last().is_some_and(|place| place.member == Some(member));
+        if is_last_use && !has_role {
+            open(row, path);
+            take(row, path);
+        }
+        parts.push(part);
+    }
+    // An invocation has its client, but no version yet.
+    if own_position.is_none() && parts.contains(&Datum::Null) {
+        return;
+    }
+
+    let value = match member {
+        Member::Process => Datum::text(&Vec::from_iter(parts.into_iter().map(part_of_name)).join("/")),
+        _ => Datum::List(parts),
+    };
+    row.release(member);
+    row.fields.push(Field { is_placed: true, ..Field::new(member, value, own_position.unwrap_or(0)) });
+}
+
+/// A part of the name of a client, in quotes if different parts could otherwise give one name.
+fn part_of_name(part: Datum) -> String {
+    match part {
+        Datum::Text(text) if !text.contains(['/', '"']) => text.into(),
+        other => other.to_string(),
+    }
 }
 
 fn ignore<'p>(row: &mut Record, paths: impl Iterator<Item = &'p Box<str>>) {

@@ -51,6 +51,7 @@ pub struct Outline {
     header: Option<usize>,
     recorder_facts: [Option<usize>; 2],
     lacks_ends: bool,
+    has_combined_clients: bool,
 }
 
 impl Outline {
@@ -81,12 +82,19 @@ impl Outline {
                 .map(|fact| names.iter().position(|&name| name == fact)),
             lacks_ends: find(Field::Type).or(find(Field::End)).is_none()
                 && find(Field::Start).or(find(Field::Time)).is_some(),
+            has_combined_clients: find(Field::Type).is_some()
+                && mapping.places().any(|place| place.is_combined && place.member == Some(Field::Process)),
         }
     }
 
     /// Whether a mapping makes one row's meaning depend on other rows.
     pub fn joins_rows(options: &ReadOptions) -> bool {
         options.mapping.needs_all_records() || options.mapping.overlap
+    }
+
+    /// Whether a response can be routed only by a client that no single column names.
+    pub fn has_combined_clients(&self) -> bool {
+        self.has_combined_clients
     }
 
     /// The columns whose cells the other methods look at.

@@ -42,16 +42,9 @@ impl Draft<'_> {
         if let Some(hint) = row.int(Field::Hint)? {
             self.builder.set_hint(op, hint);
         }
-        // The header or the mapping decides whether it is used, because older histories could have any member of this name.
-        if let Token::Int(version) = row.get(Field::Version) {
-            if self.followed.is_some() && self.has_versions() {
-                let error = row.wrong(Field::Version, "no versions in a history that is checked as it comes");
-                return Err(error.help("`tribunal check` takes them when the history is whole"));
-            }
-            self.builder.set_version(op, version);
-            if self.followed.is_none() && !self.has_versions() {
-                self.ledger.unclaimed_version(op, version);
-            }
+        self.version(row, op, &scratch.found)?;
+        if self.builder.function(op) == Function::Acquire {
+            self.fence(row, op, &scratch.found)?;
         }
         if row.has(Field::Version) && self.may_be_conditional(op)
             || self.builder.function(op) == Function::Call && self.may_say_more(row, &scratch.found)
@@ -64,12 +57,6 @@ impl Draft<'_> {
             self.source.ask_for_all_records();
         }
         Ok(())
-    }
-
-    /// Whether the header or the user's mapping says that versions are evidence.
-    pub(in crate::history::native) fn has_versions(&self) -> bool {
-        self.source.options.mapping.versions.is_some()
-            || self.header.as_ref().is_some_and(|header| header.versions)
     }
 
     /// Whether the version of an operation may be the version that it expects.

@@ -1,15 +1,16 @@
 //! The end of a history, and histories that are put together from parts.
 
 use super::again::Original;
-use super::{Draft, Style};
+use super::{Draft, Style, versions};
 use crate::absent::AbsentCount;
+use crate::assumption::{ALL_LINES, Replay};
 use crate::error::{ErrorKind, FormatError};
 use crate::format::NilRead;
 use crate::input::Line;
-use crate::language::{hints, inserts};
-use crate::mapping::{Mapping, Versions, Warning};
+use crate::language::{combined_clients, hints, inserts};
+use crate::mapping::{Mapping, Warning};
 use crate::recording::{Mode, OrderNeeds, Parsed};
-use tribunal_history::advice::{Message, Setting, say};
+use tribunal_history::advice::{Message, Setting};
 
 use crate::{absent, numerals, order, usage};
 use std::sync::atomic::Ordering;
@@ -19,12 +20,24 @@ use tribunal_history::spec::SpecKind;
 impl Draft<'_> {
     /// The history, or its first error.
     pub(in crate::history::native) fn finish(self) -> Parsed {
-        let (options, original) = (self.source.options, Original::of(&self));
+        let source = self.source;
+        let has_versions = self.has_versions();
+        let original = Original::of(&self);
         let mut recording = self.into_recording();
 
+        // Hints and examples are read from a few records, which need not have a version, so this is asked only here.
+        if has_versions {
+            recording.history = (recording.history)
+                .and_then(|history| versions::confirm_recorded(&history, &source).map(|()| history));
+        }
         if let Err(error) = &mut recording.history {
-            hints::offer_overlap(error, options);
-            original.iter().for_each(|original| original.advise(error));
+            hints::offer_overlap(error, source.options);
+            if let Some(original) = original {
+                original.advise(error);
+                combined_clients::offer(error, &source.options.mapping, &|entries| {
+                    original.read(&ALL_LINES, entries)
+                });
+            }
         } else if let Some(original) = original {
             recording.history = recording.history.map(|history| original.question_lines(history));
             original.attach(&recording);
@@ -61,13 +74,7 @@ impl Draft<'_> {
                 if let Some(header) = &self.header {
                     header.apply(&mut self.builder);
                 }
-                if self.source.options.mapping.versions == Some(Versions::Sparse) {
-                    self.builder.let_versions_skip();
-                }
-                if !self.has_versions() {
-                    self.notes.extend(unclaimed(self.builder.forget_versions()));
-                }
-                self.build(mapping)
+                self.rank_versions_and_fences().and_then(|()| self.build(mapping))
             }
         };
         if matches!(self.source.mode, Mode::First(_))
@@ -270,6 +277,7 @@ impl Draft<'_> {
             return None;
         }
         self.ids.absorb(piece.ids, lines);
+        self.pending.absorb(piece.pending, operations, lines);
         self.ledger.absorb(&self.source, piece.ledger, lines, operations);
         self.style = self.style.or(piece.style);
         self.begun |= piece.begun;
@@ -298,19 +306,4 @@ impl Draft<'_> {
         ));
         true
     }
-}
-
-/// A note about versions that the header does not claim.
-fn unclaimed(versions: usize) -> Option<Message> {
-    let lines = match versions {
-        0 => return None,
-        1 => "1 line has".into(),
-        _ => format!("{versions} lines have"),
-    };
-    let note = Message::new(format!(
-        "{lines} a `version`, which is evidence only with \"versions\":true in the header, or \
-         versions = true in a mapping"
-    ));
-    let versioned = Setting::spec_named("versioned-register");
-    Some(note.help(say("if writes name the version that they expect, use ") + versioned))
 }
