@@ -135,7 +135,22 @@ pub fn history(random: &mut Random, spec: &str) -> String {
         }
         lines.push(line);
     }
+    if !lines.iter().any(|line| line.contains_key("version")) {
+        header.remove("versions");
+    }
     times::finish(random, features, &header, lines)
+}
+
+/// Turns versions off in the header, the first line, if no operation has got one. The program would refuse that history.
+fn omit_unrecorded_versions(lines: &mut [Value]) {
+    let is_recorded = |line: &Value| {
+        line["version"].as_i64().is_some_and(|version| version > 0 || line.get("outcome").is_none())
+    };
+    if !lines.iter().any(is_recorded) && !lines[0]["versions"].is_object() {
+        for line in lines.iter_mut().filter_map(Value::as_object_mut) {
+            line.retain(|name, _| name != "versions" && name != "version");
+        }
+    }
 }
 
 /// What the objects hold at first, if the header says so.

@@ -233,7 +233,8 @@ impl Op {
                 Some("eventual") => Level::Eventual,
                 _ => Level::Linearizable,
             },
-            version: number("version"),
+            // Without success, zero or less is a placeholder.
+            version: number("version").filter(|&version| outcome == Outcome::Ok || version > 0),
             until: number("until"),
             fence: number("fence"),
             shared: line["mode"] == "shared",

@@ -18,3 +18,4 @@ mod signs;
 mod simulated;
 mod swaps;
 mod values;
+mod versions;

@@ -93,5 +93,6 @@ pub fn with_details(random: &mut Random) -> String {
         line["end"] = json!(free[client]);
         lines.push(line);
     }
+    super::omit_unrecorded_versions(&mut lines);
     lines.iter().map(Value::to_string).collect::<Vec<_>>().join("\n")
 }

@@ -120,5 +120,6 @@ pub fn transactions(random: &mut Random) -> String {
         lines.push(line);
     }
     lines[1..].sort_by_key(|line| line["start"].as_i64());
+    super::omit_unrecorded_versions(&mut lines);
     lines.iter().map(|line| line.to_string() + "\n").collect()
 }

@@ -86,5 +86,6 @@ pub fn versioned(random: &mut Random) -> String {
             break;
         }
     }
+    super::omit_unrecorded_versions(&mut lines);
     lines.iter().map(Value::to_string).collect::<Vec<_>>().join("\n")
 }

@@ -80,7 +80,9 @@ impl Syntax {
 fn edn(value: &Value) -> String {
     match value {
         Value::Null => "nil".into(),
-        Value::String(word) if word.bytes().all(|byte| byte.is_ascii_lowercase()) => format!(":{word}"),
+        Value::String(word) if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase()) => {
+            format!(":{word}")
+        }
         Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(edn)).join(" ")),
         Value::Object(fields) => {
             let fields = fields.iter().map(|(name, value)| format!(":{name} {}", edn(value)));
