@@ -105,7 +105,8 @@ fn versions_are_the_remedy_for_few_values() {
             }
             format!("{line}\n")
         };
-        format!("{HEADER}{}", (0..100).map(line).collect::<String>())
+        let header = if has_versions { HEADER } else { "" };
+        format!("{header}{}", (0..100).map(line).collect::<String>())
     };
     let (_, report) = said(&[("a.jsonl", &lines(false))], "check -m causal a.jsonl");
     assert!(report.contains("[few-values]") && report.contains("recorded versions"), "{report}");
