@@ -71,7 +71,7 @@ mod zeros;
 
 pub(crate) use alone::Alone;
 pub(crate) use answers::old_values::is_null_a_result;
-pub(crate) use apply::{found_places, unmatched};
+pub(crate) use apply::{found_places, name_of_client, unmatched};
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::{is_known as is_function, likely_meaning};
 pub(crate) use mapper::FieldMapper;

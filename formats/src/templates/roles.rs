@@ -114,7 +114,7 @@ impl Description {
     fn describe_for_mapping(&mut self, number: u8, path: &str, outer: Option<&Self>, options: &ReadOptions) {
         let mapping = &options.mapping;
         let places = Vec::from_iter(mapping.places().filter(|place| self.is_at(place)));
-        let is_always_placed = mapping.fields.iter().any(|place| *place.paths[0] == *path);
+        let is_always_placed = mapping.fields.iter().any(|place| !place.is_combined && *place.paths[0] == *path);
 
         // Without a place, a cell is what its name says, and an inner field is a part of its collection.
         let by_name = outer.is_none().then(|| member_by_name(path, mapping)).flatten().filter(|_| !is_always_placed);
@@ -339,8 +339,8 @@ impl Role {
     fn and(self, other: Self) -> Self {
         match (self, other) {
             (role, Self::Unused) | (Self::Unused, role) => role,
-            (Self::Name(_), Self::Name(_)) | (Self::Value(_), Self::Value(_) | Self::Name(_)) | (Self::Time, Self::Time) => self,
-            (Self::Name(_), Self::Value(_)) => other,
+            (Self::Name(_), Self::Name(_)) | (Self::Value(_), Self::Value(_) | Self::Name(_)) | (Self::Time, Self::Time | Self::Name(_)) => self,
+            (Self::Name(_), Self::Value(_) | Self::Time) => other,
             _ => Self::Word,
         }
     }

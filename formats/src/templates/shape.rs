@@ -1,6 +1,7 @@
 //! How a field of the standard form is made of the data of a record.
 
 use crate::json::Token;
+use crate::usage::name_of_client;
 use std::fmt::Write;
 use tribunal_history::history::{Datum, HistoryBuilder, Value};
 
@@ -12,6 +13,8 @@ pub(crate) enum Shape {
     /// The integer that a string spells.
     Unquoted(usize),
     List(Vec<Shape>),
+    /// The name of a client that a mapping combines from these parts.
+    Client(Vec<Shape>),
     Object(Vec<(Box<str>, Shape)>),
 }
 
@@ -43,7 +46,7 @@ impl Shape {
         match self {
             Self::Fixed(_) => Vec::new(),
             Self::Data(place) | Self::Unquoted(place) => vec![*place],
-            Self::List(items) => items.iter().flat_map(Self::places).collect(),
+            Self::List(items) | Self::Client(items) => items.iter().flat_map(Self::places).collect(),
             Self::Object(fields) => fields.iter().flat_map(|(_, shape)| shape.places()).collect(),
         }
     }
@@ -58,7 +61,7 @@ impl Shape {
                 Token::Text(text) => text.parse().ok().map(Token::Int),
                 _ => None,
             },
-            Self::List(_) | Self::Object(_) => None,
+            Self::List(_) | Self::Client(_) | Self::Object(_) => None,
         }
     }
 
@@ -68,6 +71,7 @@ impl Shape {
             Self::Fixed(value) => Some(value.clone()),
             Self::Data(_) | Self::Unquoted(_) => self.token(data)?.datum().ok(),
             Self::List(items) => items.iter().map(|item| item.datum(data)).collect::<Option<_>>().map(Datum::List),
+            Self::Client(parts) => parts.iter().map(|part| part.datum(data)).collect::<Option<_>>().map(name_of_client),
             Self::Object(fields) => {
                 let field = |(name, shape): &(Box<str>, Self)| Some((name.clone(), shape.datum(data)?));
                 fields.iter().map(field).collect::<Option<_>>().map(Datum::Map)

@@ -16,6 +16,7 @@ mod order;
 mod records;
 mod repeats;
 mod time;
+mod versions;
 
 pub(super) use cache::TakenEvent;
 pub(super) use event::no_event;
@@ -146,6 +147,7 @@ pub(super) struct Draft<'s> {
     appended: Vec<(OpId, Value)>,
     /// Answers to an acquire that say more than that it was taken.
     fences: u64,
+    pending: versions::Pending,
     ids: Ids,
     retries: Retries,
     /// Its processes were made up.
@@ -208,6 +210,7 @@ impl<'s> Draft<'s> {
             unanswered_insert: None,
             appended: Vec::new(),
             fences: 0,
+            pending: versions::Pending::default(),
             ids: Ids::default(),
             retries: Retries::default(),
             lacks_clients: false,

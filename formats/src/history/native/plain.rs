@@ -142,7 +142,11 @@ impl Plain {
         };
 
         let process = members.take(Field::Process)?;
-        if !matches!(process.token(members.data)?, Token::Int(_) | Token::Text(_)) || word(process) == Some("nemesis") {
+        let is_name = match process {
+            Shape::Client(parts) => parts.iter().all(|part| members.is_scalar(part)),
+            _ => matches!(process.token(members.data)?, Token::Int(_) | Token::Text(_)),
+        };
+        if !is_name || word(process) == Some("nemesis") {
             return None;
         }
         let key = members.take(Field::Key).unwrap_or(&NULL);

@@ -69,7 +69,7 @@ impl Template {
         let probe = Probe::new(&scanned, leaves)?;
         let example = standardize(draft, scanned.clone(), called)?;
         let mut model = standardize(draft, probe.record.clone(), called)?;
-        let mut shapes = Vec::from_iter(model.fields().map(|(_, _, value, _)| probe.shape(value)));
+        let mut shapes = Vec::from_iter(model.fields().map(|(member, _, value, _)| probe.shape(member, value)));
         if !predicts(&model, &shapes, &data, &example) || !is_uniform(draft, &model, leaves) {
             return None;
         }

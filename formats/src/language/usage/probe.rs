@@ -5,6 +5,7 @@
 
 use super::Record;
 use super::apply::inside_mut;
+use crate::names::Member;
 use crate::templates::{Leaf, Shape, Sort};
 use tribunal_history::history::Datum;
 
@@ -46,8 +47,16 @@ impl Probe {
         Some(probe)
     }
 
-    /// The shape of a value of its record.
-    pub(crate) fn shape(&self, value: &Datum) -> Shape {
+    /// The shape of a field of its record.
+    pub(crate) fn shape(&self, member: Option<Member>, value: &Datum) -> Shape {
+        if let (Some(Member::Process), Datum::Text(name)) = (member, value)
+            && name.contains('/')
+            && !self.markers.contains(value)
+        {
+            let part = |part: &str| self.shape(None, &crate::json::datum(part).unwrap_or_else(|_| Datum::text(part)));
+            return Shape::Client(name.split('/').map(part).collect());
+        }
+
         Shape::of(value, &|_, part| {
             let is_unquoted = |marker: &Datum| {
                 matches!((marker, part), (Datum::Text(text), Datum::Int(int)) if text.parse() == Ok(*int))

@@ -29,6 +29,7 @@ pub(super) const HABITS: &[Habit] = &[
     Habit { name: "transactions", apply: transactions },
     Habit { name: "map", apply: map },
     Habit { name: "versions", apply: versions },
+    Habit { name: "client of two fields", apply: two_part_client },
     Habit { name: "quoted numbers", apply: quoted_numbers },
     Habit { name: "previous values", apply: previous },
     Habit { name: "statuses", apply: statuses },
@@ -191,9 +192,19 @@ fn map(log: &mut Log, _: &mut Random) {
     log.entries.push("spec = \"map\"".into());
 }
 
-fn versions(log: &mut Log, _: &mut Random) {
+fn two_part_client(log: &mut Log, _: &mut Random) {
     for record in &mut log.records {
-        set(record, "rev", json!(get(record, "value").as_u64().unwrap_or(0)));
+        set(record, "pod", json!(format!("p{}", get(record, "process").as_u64().unwrap() % 2)));
+    }
+    log.fields.push(r#"process = { combine = ["pod", "process"] }"#.into());
+}
+
+fn versions(log: &mut Log, random: &mut Random) {
+    let form = random.index(3);
+    for record in &mut log.records {
+        let number = get(record, "value").as_u64().unwrap_or(0);
+        let forms = [json!(number), json!(number.to_string()), json!([number, 2])];
+        set(record, "rev", forms[form].clone());
     }
     log.fields.push("version = \"rev\"".into());
     log.entries.push("versions = \"sparse\"".into());

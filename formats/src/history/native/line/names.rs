@@ -18,7 +18,7 @@ impl Draft<'_> {
     pub(in crate::history::native) fn intern_name(&mut self, shape: &Shape, data: &[Token<'_>]) -> Option<Value> {
         match shape {
             // A followed history may forget its values.
-            Shape::List(parts) if self.followed.is_none() => self.intern_parts(shape, parts, data),
+            Shape::List(parts) | Shape::Client(parts) if self.followed.is_none() => self.intern_parts(shape, parts, data),
             _ => shape.intern(data, &mut self.builder),
         }
     }
@@ -26,6 +26,7 @@ impl Draft<'_> {
     fn intern_parts(&mut self, shape: &Shape, parts: &[Shape], data: &[Token<'_>]) -> Option<Value> {
         let Names { by_parts, parts: bytes } = &mut self.names;
         bytes.clear();
+        bytes.push(u8::from(matches!(shape, Shape::Client(_))));
         for part in parts {
             part.token(data)?.encode(bytes);
         }
