@@ -142,8 +142,18 @@ impl SpecError {
                     .help(say("set \"initial\" in the header or ") + Setting::INITIAL)
             }
             Self::Ambiguous { functions } => {
+                let has_all = |kind: &&SpecKind| {
+                    let calls = || kind.definition().into_iter().flat_map(|definition| definition.calls());
+                    functions.split(", ").all(|name| calls().any(|call| call.is_called(name)))
+                };
+                let naming = match SpecKind::NAMED.iter().find(has_all) {
+                    Some(&kind) => {
+                        say(format!("if it is {}, pass ", kind.with_article())) + Setting::spec(kind)
+                    }
+                    None => say("name it with ") + Setting::SPEC,
+                };
                 Message::new(format!("the functions of the history ({functions}) belong to no one data type"))
-                    .help(say("name it with ") + Setting::SPEC)
+                    .help(naming)
                     .or(say("say what they do: ") + Setting::SPEC_DRAFT)
             }
             Self::Misnamed { functions, found, of, spec, instead } => Message::new(format!(
