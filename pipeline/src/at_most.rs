@@ -141,7 +141,7 @@ impl Bound {
         let count = anomalies.count(kind).ok_or_else(why)?;
 
         // Each read that was not counted may be an anomaly, of any staleness.
-        let worst = count + anomalies.reads - anomalies.counted;
+        let worst = count + anomalies.reads - anomalies.counted - tried_as_empty(anomalies, history);
         let sentence = || rates::sentence(anomalies, &[kind], history);
         let (excess, may_exceed) = match self.limit {
             Limit::Count(_, most) => (sentence().filter(|_| count > most), worst > most),
@@ -166,6 +166,21 @@ impl Bound {
             _ => Ok(excess),
         }
     }
+}
+
+/// How many reads without a result may have found nothing. A bound is checked under that assumption too, which counts them.
+#[cfg(feature = "formats")]
+fn tried_as_empty(anomalies: &Anomalies, history: &History) -> usize {
+    use tribunal_formats::{Assumption, AssumptionKind};
+
+    let is_tried = Assumption::all(history).iter().any(|one| one.kind == AssumptionKind::AbsentResult);
+    let without_result = anomalies.uncounted.get(&tribunal_report::Uncounted::NoResult);
+    without_result.filter(|_| is_tried).copied().unwrap_or(0)
+}
+
+#[cfg(not(feature = "formats"))]
+fn tried_as_empty(_: &Anomalies, _: &History) -> usize {
+    0
 }
 
 /// A length in the unit of the recorded times.
