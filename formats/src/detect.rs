@@ -58,6 +58,10 @@ const TABLE: &[(Format, Test)] = &[
 /// # Errors
 /// If the input cannot be read, or no format fits it.
 pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, FormatError> {
+    // The header of an archive has so many zeros that it would pass for a binary history.
+    if unknown::is_packed(input.peek(HEAD)?) {
+        return Err(unknown::error(name, extension(name), input.peek(HEAD)?));
+    }
     if let Some(format) = binary::format(input.peek(HEAD)?) {
         return Ok(format);
     }
@@ -67,7 +71,7 @@ pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, Format
         return Ok(Format::Native);
     }
     let extension = extension(name);
-    if head.starts_with(b"```") || unknown::is_packed(head) || is_other_edn {
+    if head.starts_with(b"```") || is_other_edn {
         return Err(unknown::error(name, extension, head));
     }
     let fits = TABLE.iter().find(|(_, fits)| fits(head, extension));
