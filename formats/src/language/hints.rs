@@ -3,7 +3,7 @@
 use crate::assumption::{Assumption, AssumptionKind, is_unused};
 use crate::error::{Advice, Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
-use crate::language::count;
+use crate::language::{count, quoted};
 use crate::mapping::{Hint, Mapping, is_below, is_within};
 use crate::names::Member;
 use crate::recording::Parsed;
@@ -49,8 +49,9 @@ impl Complaint<'_> {
             (Self::Error(error), Err(next)) => {
                 !(is_same(next, error)
                     || next.is(Cause::Entry)
-// The response to that call has come after all.
-|| entries.abandoned && next.kind != ErrorKind::Unexplained
+                    // The response to that call has come after all.
+                    || entries.abandoned && next.kind != ErrorKind::Unexplained
+                    || is_overlap(error) && (places(Member::Start) || places(Member::End))
                     || places(Member::Process) && entries.rules.is_empty() && is_overlap(next)
                     || !entries.functions.is_empty() && is_wrong_response(next)
                     || places(Member::Result) && next.line <= error.line)
@@ -150,7 +151,7 @@ fn has_suspect_field(history: &History) -> bool {
     Assumption::all(history).iter().any(|assumption| assumption.kind == AssumptionKind::UnusedRefusal)
 }
 
-/// Adds the entries `overlap` and `abandoned` to an error about two calls of one client.
+/// Adds the entries that may settle an error about two calls of one client.
 pub(crate) fn offer_overlap(error: &mut FormatError, options: &ReadOptions) {
     if !is_overlap(error) || options.mapping.overlap {
         return;
@@ -169,6 +170,14 @@ pub(crate) fn offer_overlap(error: &mut FormatError, options: &ReadOptions) {
                 Mapping { abandoned: true, ..Mapping::default() },
             ),
         );
+    } else {
+        // Beside a duration, the one timestamp may be the other end of each call.
+        for (mapped, meant) in [(Member::Start, Member::End), (Member::End, Member::Start)] {
+            if let ([path], []) = (options.mapping.paths(mapped), options.mapping.paths(meant)) {
+                let case = format!("{} is the {} instead", quoted(path), meant.name());
+                hints.insert(0, Hint::field(case, meant.name(), path));
+            }
+        }
     }
     *error.advice = Advice { hints, ..Advice::default() };
 }
