@@ -2,7 +2,7 @@
 //!
 //! | role | fits if | file |
 //! | --- | --- | --- |
-//! | part of the key | reads and updates share its values, and reads return only what was written under theirs | [`groups`] |
+//! | part of the key | reads and updates share its values, and reads return what was written under theirs, always or nearly | [`groups`] |
 //! | transaction id | it groups consecutive operations of one client | [`groups`] |
 //! | client | the history has no times, and all operations have one of a few names in it | [`groups`] |
 //! | time | the history has none, and it grows along each client's operations | [`groups`] |

@@ -10,6 +10,7 @@ use std::hash::Hash;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
+use tribunal_history::spec::named::Returns;
 
 /// The values of one field, by operation.
 #[derive(Clone, Default, Debug)]
@@ -116,6 +117,15 @@ impl<'a> Context<'a> {
         };
         name.and_then(|name| self.history.values().with_text(name, plain))
             .unwrap_or(self.history.function(op))
+    }
+
+    /// Whether the result of an operation is a value of the store, or nothing.
+    pub(super) fn returns_value(&self, op: OpId) -> bool {
+        let history = self.history;
+        let definition = history.declared_spec().and_then(SpecKind::named).and_then(SpecKind::definition);
+        let call =
+            history.call_values(op).and_then(|[name, ..]| definition?.call(&history.values().plain(name)));
+        history.function(op).returns_value() || call.is_some_and(|call| call.returns == Returns::Value)
     }
 
     /// What identifies the function of an operation.

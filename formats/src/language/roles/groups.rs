@@ -9,6 +9,7 @@ use crate::mapping::{DURATION, Mapping, TXN};
 use crate::names::Member;
 use crate::words::fields::{Word, word};
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::cell::LazyCell;
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, ProcessId, Value};
 
@@ -31,7 +32,9 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let history = context.history;
     let is_constant =
         column.cells.len() == history.len() && column.cells.windows(2).all(|two| two[0].1 == two[1].1);
-    if history.has(Function::Txn) || is_constant || is_soon_refuted(column, context) {
+    let may_leak =
+        LazyCell::new(|| may_name_objects(column, context) && changes_with_updates(column, context));
+    if history.has(Function::Txn) || is_constant || is_soon_refuted(column, context) && !*may_leak {
         return None;
     }
 
@@ -58,7 +61,11 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     if !is_shared {
         return None;
     }
-    let risk = Risk::of_role(reads_stay_apart(column, context)?);
+    let risk = match reads_stay_apart(column, context) {
+        Some(fits_closely) => Risk::of_role(fits_closely),
+        None if *may_leak => Risk::MayHide,
+        None => return None,
+    };
 
     let member = if is_lock { Member::Lock } else { Member::Key };
     let is_named = history.ops().any(|op| context.object(op).is_some_and(|name| name != Value::NULL));
@@ -85,6 +92,25 @@ pub(crate) fn may_name_objects(column: &Column, context: &Context<'_>) -> bool {
         && (!read.is_disjoint(&updated) || cells().all(|cell| time(cell.1).is_none()))
         && cells().any(|(op, value)| *first.entry(context.object(op)).or_insert(value) != value)
         && !column.follows_from(context.history, REPEATS, |op| context.function(op))
+}
+
+/// Whether updates often have another value of the field than the last update of their key, and reads far more rarely. A field
+/// such as a node or a phase differs on both alike, so the few reads may have seen the data of another tenant.
+fn changes_with_updates(column: &Column, context: &Context<'_>) -> bool {
+    let mut last = FxHashMap::default();
+    let mut of_updates = Vec::new();
+    let mut of_reads = Vec::new();
+    for op in context.by_start() {
+        let differs = last.get(&context.object(op)).map(|&value| value != column.get(op));
+        if context.stores(op) {
+            of_updates.extend(differs);
+            last.insert(context.object(op), column.get(op));
+        } else if is_read_of_value(op, context) {
+            of_reads.extend(differs);
+        }
+    }
+    let rate = |all: &[bool]| all.iter().filter(|&&differs| differs).count() as f64 / all.len().max(1) as f64;
+    rate(&of_updates) >= (3.0 * rate(&of_reads)).max(0.25)
 }
 
 /// Whether one of the first reads shows that reads do not [stay apart](reads_stay_apart). For most fields, that spares the tables.

@@ -4,7 +4,7 @@ use super::column::{Column, Context, is_blank};
 use super::reading::Reading;
 use super::settled::means_success;
 use crate::language::risk::Risk;
-use crate::mapping::{Effect, Meaning, Place, Test};
+use crate::mapping::{Effect, Hint, Meaning, Place, Test};
 use crate::names::{self, Member};
 use crate::words::answers::yes_or_no;
 use crate::words::unused::{names_count, names_fence, names_length, names_sum};
@@ -157,10 +157,8 @@ fn beside_argument(column: &Arc<Column>, context: &Context<'_>) -> Option<Readin
 
 /// A flag beside the zero that a read returns where nothing was there.
 fn absence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
-    use Function::{Dequeue, Poll, Pop, Read};
     let history = context.history;
-    let reads =
-        || column.values().filter(|cell| history.function(cell.0).returns_value() && context.is_ok(cell.0));
+    let reads = || column.values().filter(|cell| context.returns_value(cell.0) && context.is_ok(cell.0));
     reads().all(|cell| matches!(cell.1, Datum::Bool(_))).then_some(())?;
 
     let is_zero = |op| history.values().get(context.value(op)).is_some_and(|value| is_blank(&value));
@@ -168,12 +166,14 @@ fn absence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         let mut flagged = reads().filter(|cell| cell.1 == flag).peekable();
         flagged.peek().is_some() && flagged.all(|cell| is_zero(cell.0))
     })?;
-    Reading::of_rule(
-        column,
-        ("it says that nothing was there", Risk::MayAccuse),
-        (&column.reads, &[Read, Dequeue, Pop, Poll]),
-        (&Test::is(flag), &Effect { result: Some(Meaning::None), ..Effect::default() }),
-    )
+    let cells = reads().filter(|cell| *cell.1 == flag).map(|(op, _)| (op, Datum::Bool(true))).collect();
+
+    let none = Effect { result: Some(Meaning::None), ..Effect::default() };
+    let hint = Hint::rule("it says that nothing was there", column.rule(&column.reads, Test::is(flag), none));
+    Some(Reading {
+        risk: Risk::MayAccuse,
+        ..Reading::of_cells(hint, Member::Result, cells).with_meaning(Meaning::None)
+    })
 }
 
 /// The sum that an increment left. Sums lie below the total, and rarely repeat.
