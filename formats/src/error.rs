@@ -120,6 +120,11 @@ impl FormatError {
         Self { found, ..Self::new(file, line, 0, "", "readable bytes").kind(kind) }
     }
 
+    /// The same error on a line of a file.
+    pub(crate) fn at(self, file: &str, line: u64) -> Self {
+        Self { file: file.into(), line, ..self }
+    }
+
     /// The same error with another kind.
     #[must_use]
     pub fn kind(self, kind: ErrorKind) -> Self {

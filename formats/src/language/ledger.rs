@@ -3,6 +3,7 @@
 //! | left over | outcome |
 //! | --- | --- |
 //! | the mapping ignores it, or it is a [remark](crate::names::is_remark) | nothing |
+//! | it is [declared](Declaration), and its value cannot be interpreted | an error |
 //! | a result that says only that the operation succeeded | nothing |
 //! | any other result or error of a successful operation | an error; a warning if it can only be an identifier |
 //! | a condition on an operation that changes state; levels that differ between transactions | an error |
@@ -36,6 +37,7 @@ use crate::mapping::{TXN, Warning, see_inspect};
 use crate::names::{Member, Verb, is_request_id};
 use crate::recording::Source;
 use crate::roles::Column;
+use crate::usage::Declaration;
 use crate::words;
 use advice::Suspicion;
 use failures::Failures;
@@ -43,7 +45,7 @@ use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
 use std::mem::discriminant;
 use tribunal_history::advice::Message;
-use tribunal_history::history::{Datum, Function, HistoryBuilder, OpId, Outcome, Value};
+use tribunal_history::history::{Datum, Function, HistoryBuilder, Micro, OpId, Outcome, Value};
 use variety::Variety;
 
 /// At most this many fields are named in one warning.
@@ -76,6 +78,7 @@ pub(crate) struct Site<'a> {
 struct Entry {
     column: Column,
     class: Class,
+    declaration: Option<Declaration>,
     /// The name may get a meaning from the whole history.
     is_word: bool,
     /// It is a remark that may show retries.
@@ -188,7 +191,7 @@ impl Ledger {
         value: &dyn Fn() -> Datum,
     ) -> Result<(), FormatError> {
         let at = self.entry(source, name);
-        let Entry { class, is_word, .. } = self.entries[at];
+        let Entry { class, declaration, is_word, .. } = self.entries[at];
         let Site { op, line, function, succeeded, .. } = record;
         if class == Class::Ignored || class == Class::Error && !succeeded {
             if self.entries[at].is_request_id && !record.is_followed && changes_state(builder, op) {
@@ -211,6 +214,11 @@ impl Ledger {
         // A null says nothing new, unless it may be the result that a read lacks.
         let lacks_result = || succeeded && builder.function(op).returns_value() && !has_result(builder, op);
         let value = value();
+        // The fields of statements were checked before they became lists, and only an event has a position.
+        let declaration = declaration.filter(|own| !self.has_statements && own.member != Member::Index);
+        if let Some(error) = declaration.and_then(|own| own.refusal(name, &value, succeeded)) {
+            return Err(error.at(source.name, line));
+        }
         if record.is_followed
             && self.entries[at].variety.insert(builder.function(op), &value)
             && (value != Datum::Null || lacks_result())
@@ -326,7 +334,7 @@ impl Ledger {
                 (Function::Call, verb) => matches!(verb, Some(Verb::Is(Function::Write | Function::Put))),
                 (_, verb) => verb != Some(Verb::Delete),
             };
-            if builder.function(op).returns_value() && is_new(&column.reads) {
+            if returns_value(builder, op) && is_new(&column.reads) {
                 column.reads.push(function.into());
             } else if (writes || builder.function(op) == Function::Call && changes)
                 && is_new(&column.writes)
@@ -383,7 +391,12 @@ impl Ledger {
             return at;
         }
 
-        let class = if source.options.mapping.ignores(name) { Class::Ignored } else { class(name) };
+        let declaration = Declaration::of(name, &source.options.mapping);
+        let class = match declaration.map(|declaration| declaration.member) {
+            _ if source.options.mapping.ignores(name) => Class::Ignored,
+            Some(member @ (Member::Ok | Member::Result | Member::Level)) => class(member.name()),
+            _ => class(name),
+        };
         let is_word = words::is_word(name)
             || name == words::FINAL
             || Member::called(name) == Some(Member::Value)
@@ -395,6 +408,7 @@ impl Ledger {
         self.entries.push(Entry {
             column: Column::new(name),
             class,
+            declaration,
             is_word,
             is_request_id: is_request_id(name) && !source.options.mapping.ignores(name),
             lines: 0,
@@ -539,6 +553,13 @@ fn changes_state(builder: &HistoryBuilder, op: OpId) -> bool {
         Function::Call => !builder.is_shared(op),
         _ => true,
     }
+}
+
+/// Whether the result of an operation is a value of the store, and no flag.
+fn returns_value(builder: &HistoryBuilder, op: OpId) -> bool {
+    let is_value = |step: Micro| ![Value::ABSENT, Value::TRUE, Value::FALSE].contains(&step.value);
+    let function = builder.function(op);
+    function.returns_value() || function == Function::Call && builder.micros(op).last().is_some_and(is_value)
 }
 
 /// Whether the history has what an operation returned, so that no other field is needed to tell how it went.

@@ -14,11 +14,19 @@ pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token:
         let vector = token.object().and_then(|_| token.value(builder).ok());
         return vector.inspect(|_| builder.stamp_mut(op).clock = vector).is_some();
     }
+    // Stores say 0 where nothing was committed.
+    if token == Token::Null || token == Token::Int(0) && member == Member::CommitTs {
+        return true;
+    }
+    let timestamp = timestamp(token);
+    let stamp = builder.stamp_mut(op);
+    *(if member == Member::StartTs { &mut stamp.start } else { &mut stamp.commit }) = timestamp;
+    timestamp.is_some()
+}
+
+pub(crate) fn timestamp(token: Token<'_>) -> Option<Timestamp> {
     let whole = |number: i64| u64::try_from(number).ok().map(Timestamp::from);
-    let timestamp = match token {
-        // Stores say 0 where nothing was committed.
-        Token::Null => return true,
-        Token::Int(0) if member == Member::CommitTs => return true,
+    match token {
         Token::Int(number) => whole(number),
         // JSON's numbers do not keep that many digits, so a fraction must be in quotes.
         Token::Raw(number) if number.contains('.') => None,
@@ -30,8 +38,5 @@ pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token:
             })
         }
         _ => None,
-    };
-    let stamp = builder.stamp_mut(op);
-    *(if member == Member::StartTs { &mut stamp.start } else { &mut stamp.commit }) = timestamp;
-    timestamp.is_some()
+    }
 }

@@ -126,7 +126,8 @@ pub(super) fn result(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Valu
     match row.get(Field::Ok) {
         _ if row.has(Field::Result) => row.value(Field::Result, builder),
         Token::Bool(answer) => Ok(if answer { Value::TRUE } else { Value::FALSE }),
-        _ => row.value(Field::Value, builder),
+        Token::Absent | Token::Null => row.value(Field::Value, builder),
+        _ => Err(row.wrong(Field::Ok, "true or false")),
     }
 }
 

@@ -15,6 +15,7 @@ use crate::meaning::{Fault, Parts as Said, Spelled, Words, is_steps};
 use crate::names::{self, Verb};
 use crate::scan::Tape;
 use crate::scan::flat;
+use crate::usage::OUTCOMES;
 use tribunal_history::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 
@@ -239,8 +240,6 @@ pub(super) fn outcome(row: &Row<'_>) -> Result<Outcome, FormatError> {
         _ => Ok(outcome),
     }
 }
-
-const OUTCOMES: &str = "\"ok\", \"fail\" or \"info\"";
 
 #[cold]
 fn called(outcome: Token<'_>) -> Option<Outcome> {

@@ -17,19 +17,19 @@ use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Ex
 use crate::language::risk::Risk;
 use crate::language::{count, quoted};
 
-use crate::mapping::{Hint, Mapping, Warning};
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Test, Warning};
 use crate::names::Member;
 use crate::recording::{Mode, Parsed, Source};
 use crate::roles::{self, Column, Context, Idleness, Reading};
 use std::sync::Arc;
-use tribunal_history::history::{Datum, History, OperationLevel};
+use tribunal_history::history::{Datum, Function, History, OpId, OperationLevel};
 
 /// What the values of the unused fields suggest.
 #[derive(Default)]
 struct Proposals {
     roles: Vec<Assumption>,
     refusals: Vec<Assumption>,
-    /// The readings that only a pass is checked under.
+    /// The readings that need no role.
     hidden: Vec<Assumption>,
     /// What makes a pass inconclusive, and what does not.
     warnings: Vec<Warning>,
@@ -185,6 +185,7 @@ impl Entry {
         if whole.cells.iter().all(|(_, value)| is_success(value)) {
             self.suspicion = None;
         }
+        proposals.hidden.extend(self.unknown_level(whole, context));
         self.suspect_opposite(own, context);
         proposals.refusals.extend(self.refusal(context.history));
 
@@ -273,6 +274,28 @@ impl Entry {
         let method =
             if suspicion.is_expiry { Method::Expiry } else { Method::Refused(self.suspects.clone()) };
         Some(assumption.or_by(method, Hint::new("it matters", Mapping::default()), Risk::MayAccuse))
+    }
+
+    /// The assumption that reads are linearizable whose declared level is unknown. Updates have the severity of a log line too,
+    /// so only a mapping makes a level of a field that they have.
+    fn unknown_level(&self, column: &Column, context: &Context<'_>) -> Option<Assumption> {
+        let declaration = self.declaration.filter(|declaration| declaration.member == Member::Level)?;
+        let is_read = |op: OpId| context.is_read(op) && context.history.function(op) != Function::Txn;
+        if !declaration.is_mapped && !column.values().all(|(op, _)| is_read(op)) {
+            return None;
+        }
+
+        let reads = column.values().filter(|&(op, _)| is_read(op));
+        let ops = Vec::from_iter(reads.clone().map(|(op, _)| op));
+        let levels = Test::OneOf(reads.map(|(_, level)| level.clone()).collect());
+        let ignored = Effect { result: Some(Meaning::Ignored), ..Effect::default() };
+        let other =
+            Hint::rule("such reads may return old values", column.rule(&column.reads, levels, ignored));
+
+        let taken = Hint::ignore("such reads are linearizable", [&*column.name]);
+        let line = context.history.line(*ops.first()?);
+        let assumption = Assumption::about(AssumptionKind::Level, quoted(&column.name), line, taken);
+        Some(assumption.or_by(Method::Refused(ops), other, Risk::MayAccuse))
     }
 
     /// The name of a result, a version or a level says that it matters, unless it never changes.

@@ -36,6 +36,9 @@ pub(crate) fn is_taken(
     match member {
         Member::Time | Member::Index => event.is_some(),
         Member::Result if event == Some(true) => false,
+        // A spec gets one key and one argument.
+        Member::Lock if function == Function::Call => seen == Seen::Null || !has(Member::Key),
+        Member::Mode if function == Function::Call => seen == Seen::Null,
         _ if function == Function::Call => member.is_of_operation(),
         Member::Result => match function {
             Function::Txn => seen == Seen::List,

@@ -181,7 +181,7 @@ pub(super) fn responses<'r>(
 }
 
 /// The field with the result of a successful operation, if it has one.
-fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
+pub(super) fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
     let function = verb.function();
     let (result, value) = (row.field(Member::Result), row.field(Member::Value));
     if row.outcome() != Some(Outcome::Ok) || row.meaning.is_some_and(|meaning| meaning != Meaning::Value) {

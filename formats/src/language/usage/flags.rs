@@ -20,6 +20,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
+/// The rules for an `ok` that is a word or a bit. They come first, because a rule for another field would replace such a flag.
+pub(super) fn in_words(rows: &[Record]) -> Assumption {
+    let mut words: BTreeMap<(&str, bool), BTreeSet<&Datum>> = BTreeMap::new();
+    for flag in rows.iter().filter_map(|row| row.field(Member::Ok)) {
+        if let Some(yes) = yes_or_no(&flag.value).filter(|&yes| flag.value != Datum::Bool(yes)) {
+            words.entry((&flag.name, yes)).or_default().insert(&flag.value);
+        }
+    }
+    let rules = words.into_iter().map(|((name, yes), words)| {
+        let test = Test::OneOf(words.into_iter().cloned().collect());
+        Rule { when: vec![(name.into(), test)], then: ok(yes) }
+    });
+    Assumption::of_rules(AssumptionKind::ResultWord, rules)
+}
+
 /// The meanings of the open flags. Those named in `arguments` belong to the user's data type.
 pub(super) fn infer(rows: &[Record], arguments: &[&str]) -> Vec<Assumption> {
     let mut assumptions = Vec::new();

@@ -133,7 +133,7 @@ fn tells_objects_apart(rows: &[Record], name: &str) -> bool {
 
 /// Clocks may start anywhere. Java's `nanoTime` may be negative. Returns whether the times were moved.
 pub(super) fn from_zero(rows: &mut [Record], notes: &mut Vec<String>) -> bool {
-    const TIMES: [Member; 3] = [Member::Start, Member::End, Member::Time];
+    const TIMES: [Member; 4] = [Member::Start, Member::End, Member::Time, Member::Until];
     let times = rows.iter().flat_map(|row| TIMES.iter().filter_map(|&member| row.get(member)));
     let least = times.filter_map(|time| if let Datum::Int(time) = time { Some(*time) } else { None }).min();
     let Some(least) = least.filter(|&least| least < 0) else { return false };

@@ -7,7 +7,8 @@ use crate::error::FormatError;
 use crate::json::Token;
 use crate::ledger::{ErrorReport, Failure, Seen, Site, Stated, is_taken};
 use crate::names::Verb;
-use crate::{usage, words};
+use crate::usage::{self, Declaration};
+use crate::words;
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
 use tribunal_history::spec::{Answer, answers};
 
@@ -40,9 +41,15 @@ impl Draft<'_> {
                 && seen == Seen::Bool
                 && !row.has(Field::Ok)
                 && answers(function).contains(&Answer::Done);
-            let is_no_clock = row.scanned.is_some()
-                && matches!(field, Field::Time | Field::Index)
-                && !matches!(seen, Seen::Int | Seen::Null);
+            let needs_integer = field == Field::Index || field == Field::Time && row.scanned.is_some();
+            let is_no_clock = needs_integer && !matches!(seen, Seen::Int | Seen::Null);
+            if is_no_clock && field == Field::Index && event.is_some() {
+                let name = row.name(field, found);
+                let declaration = Declaration::of(name, &self.source.options.mapping);
+                if let Some(error) = declaration.and_then(|own| own.refusal(name, &row.datum(field), false)) {
+                    return Err(error.at(row.file, row.line));
+                }
+            }
             if is_no_clock || !is_taken(verb, event, field, seen, |field| row.has(field)) && !is_answer {
                 self.unused(row, op, field, found)?;
             }

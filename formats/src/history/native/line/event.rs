@@ -14,6 +14,7 @@ use crate::json::Token;
 use crate::mapping::{Hint, Mapping};
 use crate::meaning::{Beside, record_drained};
 use crate::names::{self, Verb};
+use crate::roles::is_blank;
 use crate::{absent, ledger};
 use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::{
@@ -215,6 +216,14 @@ impl Draft<'_> {
         })?;
         beside.record(op, &mut self.builder);
         self.last = Some((op, true));
+        if beside == Beside::Unjudged && function == Function::Acquire {
+            // Only all records can tell whether an acquire without such a token was refused.
+            if is_blank(&row.datum(Field::Value)) {
+                self.source.ask_for_all_records();
+            } else {
+                self.count_yes(op);
+            }
+        }
         if beside == Beside::Unexplained {
             self.source.ask_for_all_records();
             self.unused(row, op, Field::Value, &scratch.found)?;
@@ -225,7 +234,10 @@ impl Draft<'_> {
     /// Makes sure that an answer names the key, or the lock with its mode and permits, of its call, or none.
     fn is_on_the_object_of(&mut self, row: &Row<'_>, call: OpId) -> Result<(), FormatError> {
         let own = self.builder.micro(call, 0);
-        if row.get(Field::Mode) == Token::Text("shared") && !self.builder.is_shared(call) {
+        let mode = if self.builder.is_shared(call) { "shared" } else { "exclusive" };
+        let is_repeated =
+            [Token::Absent, Token::Null, Token::Text(""), Token::Text(mode)].contains(&row.get(Field::Mode));
+        if !is_repeated && (own.lock().is_some() || row.get(Field::Mode) == Token::Text("shared")) {
             return Err(row
                 .wrong(Field::Mode, "the mode of its call")
                 .help("an answer repeats it, or leaves it out"));

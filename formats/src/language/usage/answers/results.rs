@@ -64,7 +64,6 @@ pub(in crate::language::usage) fn of_results(
     source: &Source<'_>,
     (has_header, initial): (bool, &[Datum]),
 ) -> Result<Vec<Assumption>, FormatError> {
-    let mut rules = Rules::default();
     let stored: Stored<'_> = arguments_of_updates(rows, ops).chain(initial).collect();
     let appends = rows.iter().any(|row| row.function() == Some("append"));
     let is_value = |value: &Datum| {
@@ -78,11 +77,6 @@ pub(in crate::language::usage) fn of_results(
 
     let mut by_function: BTreeMap<&str, Replies<'_>> = BTreeMap::new();
     for (call, row, verb) in responses(rows, ops).filter(|&(_, _, verb)| verb != Verb::Drain) {
-        if let Some(said) = row.field(Member::Ok).filter(|said| !matches!(said.value, Datum::Bool(_))) {
-            yes_or_no(&said.value)
-                .into_iter()
-                .for_each(|yes| rules.add(row, said, Some(&said.value), ok(yes)));
-        }
         let name = call.recorded().unwrap_or_default();
         if returning.contains(name) {
             continue;
@@ -106,7 +100,7 @@ pub(in crate::language::usage) fn of_results(
     }
 
     let functions = Functions::of(rows, ops);
-    let mut assumptions = vec![rules.finish(AssumptionKind::ResultWord)];
+    let mut assumptions = Vec::new();
     // Under a header, an absent result was not recorded.
     let is_none = source.options.mapping.absent_is_none.or(if has_header { Some(false) } else { None });
     for (name, responses) in &open {

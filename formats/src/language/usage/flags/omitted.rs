@@ -1,6 +1,6 @@
 //! Flags that have their standard meaning by now, and that some records lack or contradict.
 
-use super::super::answers::{may, ok, outcome, responses, rule_for};
+use super::super::answers::{may, ok, outcome, reply, responses, rule_for};
 use super::super::zeros::{is_zero, reads, result};
 use super::super::{Field, Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
@@ -8,6 +8,7 @@ use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Test};
 use crate::names::{Member, Verb};
+use crate::roles::is_blank;
 use crate::words::fields::may_be_remark;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -54,7 +55,27 @@ pub(in crate::language::usage) fn omitted(rows: &[Record], ops: &[Op]) -> Vec<As
         let note = format!("treated {subject} as successful");
         assumptions.push(assumption.or(hint("it was refused", false), Risk::Both).noted(note).by_default());
     }
+    assumptions.extend(without_token(rows, ops));
     assumptions
+}
+
+/// That an acquire with an empty result got its lock, where others return a token.
+fn without_token(rows: &[Record], ops: &[Op]) -> Option<Assumption> {
+    let granted = responses(rows, ops).filter(|&(_, row, verb)| {
+        let is_silent = row.some(Member::Ok).is_none() && row.meaning.is_none();
+        verb.function() == Function::Acquire && row.outcome() == Some(Outcome::Ok) && is_silent
+    });
+    let mut results = granted.clone().filter_map(|(call, row, verb)| reply(call, row, verb));
+    let name = &*results.find(|result| !is_blank(&result.value))?.name;
+    let empty = granted.map(|(_, row, _)| row).filter(|row| row.named(name).is_none_or(is_blank));
+    let first = empty.clone().next()?;
+
+    let test = first.named(name).cloned().map_or(Test::Present(false), Test::is);
+    let hint = |case, is_done| Hint::rule(case, rule_for(empty.clone(), name, test.clone(), ok(is_done)));
+    let subject = format!("an acquire with nothing in {}", quoted(name));
+    let assumption =
+        Assumption::about(AssumptionKind::OmittedFlag, subject, first.line, hint("it succeeded", true));
+    Some(assumption.or(hint("it was refused", false), Risk::MayAccuse).by_default())
 }
 
 /// Whether a yes was recorded in a form whose no is a zero.
