@@ -375,7 +375,8 @@ pub(crate) fn scan(
             })?;
             refuse_rounded(&cells, file, line, text)?;
             // Units below the header, and sums below the last row.
-            let is_row = cells.iter().any(|cell| kinds.iter().any(|kind| kind == cell.name));
+            let is_row = cells.iter().any(|cell| kinds.iter().any(|kind| kind == cell.name))
+                || usage::describes_operation(&cells, &names, mapping);
             numbers.add(&cells, source);
             if !is_row && !cells.is_empty() {
                 others += 1;

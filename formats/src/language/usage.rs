@@ -27,6 +27,7 @@ mod balances;
 mod calls;
 mod candidates;
 mod clients;
+mod declared;
 mod entries;
 mod errors;
 mod failures;
@@ -68,6 +69,7 @@ mod written;
 mod zeros;
 
 pub(crate) use answers::old_values::is_null_a_result;
+pub(crate) use declared::{Declaration, OUTCOMES, describes_operation};
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::{is_known as is_function, likely_meaning};
 pub(crate) use mapper::FieldMapper;

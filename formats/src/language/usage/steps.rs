@@ -7,9 +7,9 @@ use super::repeats::Repeats;
 use super::retries::{self, Retries};
 use super::sample::{self, Sample};
 use super::{
-    Op, Record, answers, appends, balances, calls, clients, entries, errors, failures, flags, functions,
-    keys, members, named, order, pairs, reshape, responses, results, start, statements, swaps, times, values,
-    vectors, workloads, zeros,
+    Op, Record, answers, appends, balances, calls, clients, declared, entries, errors, failures, flags,
+    functions, keys, members, named, order, pairs, reshape, responses, results, start, statements, swaps,
+    times, values, vectors, workloads, zeros,
 };
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::{Typed, Unit};
@@ -143,6 +143,7 @@ impl Interpretation {
         self.apply_given(source, header)?;
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
+        declared::enforce(&mut self.rows, source)?;
         self.infer_fields(&arguments, source);
         self.rows.iter_mut().for_each(results::endless);
 
@@ -260,6 +261,7 @@ impl Interpretation {
             times::fields::durations(rows, known, arguments, source.options.is_joined)
         });
         meanings.infer(rows, |rows, known| members::key_parts(rows, known, arguments));
+        meanings.infer(rows, |rows, _| [flags::in_words(rows)]);
         meanings.infer(rows, |rows, _| flags::infer(rows, arguments));
         meanings.infer(rows, |rows, _| [answers::of_blocking_pops(rows)]);
         if arguments.is_empty() {
