@@ -249,7 +249,7 @@ impl Ledger {
         let no = may_refuse.then(|| no_in(name, &value)).flatten();
         let mut says_no = no.is_some();
         match class {
-            Class::Error if is_blank_error(&value) || builder.answer(op) == Some(false) => return Ok(()),
+            Class::Error if is_blank_error(&value) || is_refused(builder, op) => return Ok(()),
             // Clients list the errors of attempts that they repeated.
             Class::Error if matches!(value, Datum::List(_)) => {
                 // Jepsen's :ok is final, unless a read has nothing but the errors to show.
@@ -553,6 +553,11 @@ fn changes_state(builder: &HistoryBuilder, op: OpId) -> bool {
         Function::Call => !builder.is_shared(op),
         _ => true,
     }
+}
+
+/// Whether an operation has answered no. A call by name is also stored with a no if it only reads.
+fn is_refused(builder: &HistoryBuilder, op: OpId) -> bool {
+    builder.answer(op) == Some(false) && (builder.function(op) != Function::Call || !builder.is_shared(op))
 }
 
 /// Whether the result of an operation is a value of the store, and no flag.

@@ -19,7 +19,7 @@ mod statuses;
 
 pub(super) use crate::words::answers::{is_error, yes_or_no};
 pub(super) use nested::of_nested_previous;
-pub(super) use results::of_results;
+pub(super) use results::{of_error_words, of_results};
 pub(super) use statuses::{coded, of_outcomes, of_refusing_errors, of_refusing_words, of_unclear_statuses};
 
 use crate::assumption::{Assumption, AssumptionKind};

@@ -3,6 +3,7 @@
 //! That reading causes no false alarm, so it is a default of the formats, and holds without inference too.
 //! The [ledger](crate::ledger) gets the errors, and proposes their other readings.
 
+use super::meanings::Meanings;
 use super::written::written;
 use super::zeros::{is_zero, reads, result};
 use super::{Field, Op, Record};
@@ -46,8 +47,17 @@ fn report(row: &Record, source: &Source<'_>) -> Option<ErrorReport> {
     ErrorReport::new(function, stated, status, unused.map(|field| (&*field.name, field.value.clone())))
 }
 
+/// Lets an error inside a result count like one beside it.
+pub(super) fn infer_nested(rows: &mut [Record], ops: &[Op], meanings: &mut Meanings, source: &Source<'_>) {
+    let mut is_found = false;
+    meanings.infer(rows, |rows, known| in_results(rows, ops, known).inspect(|_| is_found = true));
+    if is_found {
+        rows.iter_mut().for_each(|row| mark(row, source));
+    }
+}
+
 /// The entries that take the errors out of the objects that are results, if there are any.
-pub(super) fn in_results(rows: &[Record], ops: &[Op], known: &Mapping) -> Option<Assumption> {
+fn in_results(rows: &[Record], ops: &[Op], known: &Mapping) -> Option<Assumption> {
     let (result, path) = rows.iter().find_map(|row| {
         let result = row.field(Member::Result)?;
         let Datum::Map(fields) = &result.value else { return None };
@@ -98,6 +108,12 @@ pub(super) fn make_unknown(rows: &mut [Record], mapping: &Mapping) -> u64 {
         }
     }
     count
+}
+
+/// The note about that many operations, if there are any.
+pub(super) fn note_unknown(operations: u64) -> Option<String> {
+    let counted = crate::language::count(operations, "operation");
+    (operations > 0).then(|| format!("the outcome of {counted} is unknown, because of an error or a status"))
 }
 
 /// The unexplained statuses that are no errors, and are left to the ledger: those beside the result of a
@@ -156,7 +172,7 @@ fn unexplained_status(row: &Record) -> Option<&Datum> {
 }
 
 /// Whether a record counts as successful so far, and has neither a result nor a word about its success.
-fn lacks_answer(row: &Record, mapping: &Mapping) -> bool {
+pub(super) fn lacks_answer(row: &Record, mapping: &Mapping) -> bool {
     // Beside an error, `"swapped":false` is only the default of that field.
     let is_default = |flag: &Field| match flag.recorded.as_deref().unwrap_or(&flag.value) {
         Datum::Null => true,
@@ -172,7 +188,7 @@ fn lacks_answer(row: &Record, mapping: &Mapping) -> bool {
         && (reads(row) || row.field(Member::Ok).is_none_or(is_default))
 }
 
-/// A zero is none, because Go returns one beside each error.
+/// A zero or an empty list is none, because clients return one beside each error.
 pub(super) fn has_result(row: &Record) -> bool {
     let found = if reads(row) { result(row) } else { row.some(Member::Result) };
     match found {
@@ -180,6 +196,7 @@ pub(super) fn has_result(row: &Record) -> bool {
         Some(Datum::Map(fields)) => fields
             .iter()
             .any(|(_, value)| matches!(value, Datum::Bool(_)) || !is_zero(value) && *value != Datum::Null),
+        Some(Datum::List(items)) => !items.is_empty(),
         found => found.is_some_and(|found| !is_zero(found)),
     }
 }

@@ -1,29 +1,27 @@
-//! Histories, in people's own words, of the data types whose calls are identified by name.
+//! Translates the records of an extended or user-defined data type, whose calls are identified by name.
 //!
-//! Such a type is chosen if the history names it, or if no other type has the history's functions. Each word then stands for the
-//! first call of the type that fits all its arguments and answers. For example, a `put` that returns old values is a
-//! `get-and-set`.
+//! Such a type is chosen if the history names it, or if no basic type has the history's functions. Each recorded function then stands
+//! for the first call of the type that fits all its arguments and results: a `put` that returns old values is a `get-and-set`.
+//!
+//! The translation takes only the fields that it understands. All others stay in their records, and meet the guards of the basic types.
 //!
 //! | file | job |
 //! | --- | --- |
-//! | `types` | the types that a history may be of: built-in ones, and the user's |
-//! | `heard` | collects what the lines of an operation say |
-//! | `deletes` | whether the results of deletes need a type that checks them |
-//! | `entries` | what the entries of the user's mapping do to such calls |
-//! | `errors` | what errors and codes say |
-//! | `versions` | finds conditional writes, and which version a member is |
-//! | `guesses` | the other readings of those versions |
+//! | `types`, `sets`, `deletes` | the types that a history may be of |
+//! | `operation`, `fields`, `errors` | the fields of an operation, and what its status means |
+//! | `versions`, `guesses` | conditional writes, and their other interpretations |
 //! | `results` | whether results are values, flags or batches |
-//! | `sets` | whether an ordered set is used as a plain one |
-//! | `fit` | reads an operation as one call of a type |
+//! | `calls`, `fit` | the call that each operation is, with its argument and its result |
+//! | `entries` | what the entries of the user's mapping do to such calls |
 
+mod calls;
 mod deletes;
 mod entries;
 mod errors;
+mod fields;
 mod fit;
 mod guesses;
-mod heard;
-mod members;
+mod operation;
 mod results;
 mod sets;
 mod types;
@@ -39,288 +37,266 @@ use super::{Op, Record, answers, flags, functions};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, FormatError};
 use crate::header::Header;
-use crate::mapping::{Mapping, Meaning};
-use crate::names::Member;
-use heard::Heard;
-use rustc_hash::FxHashMap;
-use std::collections::{BTreeMap, BTreeSet};
-use tribunal_history::advice::{Message, Phrase, Setting, at_line, say};
+use crate::mapping::Mapping;
+use crate::recording::Source;
+use fields::Vocabulary;
+use operation::Operation;
+use std::collections::BTreeSet;
+use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
-use tribunal_history::spec::named::{Call, Returns};
-use types::Type;
+use tribunal_history::spec::named::Returns;
+use types::{Type, Words};
 
 /// The error about an operation that fits no call. The caller adds the file.
 fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<Phrase>) -> FormatError {
     FormatError::new("", line, 0, found.as_ref(), expected).kind(ErrorKind::Call)
 }
 
-/// Translates the history to tribunal's words if it is of such a type, and returns the type's name. `own` are the candidates
-/// among the user's types.
-///
-/// # Errors
-/// If it is of such a type and an operation fits no call, or if it fits two types.
-pub(super) fn settle(
-    rows: &mut [Record],
-    ops: &[Op],
-    own: &[Type<'_>],
-    spec: Option<&str>,
-    (header, initial): (Option<&Header>, &[Datum]),
-    meanings: &mut Meanings,
-    (notes, advice, idle): (&mut Vec<String>, &mut Vec<Message>, &mut Vec<IdleEntry>),
-) -> Result<Option<String>, FormatError> {
-    let named = spec.and_then(SpecKind::named);
-    let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
-    let built_in = match spec {
-        None => SpecKind::NAMED,
-        // A header with a capacity means this unless the calls say more.
-        Some("bounded-queue") if has_header => &[SpecKind::Deque],
-        Some("set") => &[SpecKind::OrderedSet],
-        Some(_) => named.as_slice(),
-    };
-    let ops: Vec<Op> = ops.iter().copied().filter(|op| rows[op.call].is_of_client()).collect();
-    let mut words = types::words(ops.iter().map(|op| &rows[op.call]));
-    if let Some(kind) = named.and_then(Type::built_in).filter(|kind| !kind.has_all(&words)) {
-        kind.replace_aliases(rows, &words);
-        words = types::words(ops.iter().map(|op| &rows[op.call]));
+/// The records of a history, what is known about them, and where the steps report.
+pub(super) struct Translation<'a> {
+    pub(super) rows: &'a mut [Record],
+    pub(super) ops: Vec<Op>,
+    pub(super) source: &'a Source<'a>,
+    pub(super) header: Option<&'a Header>,
+    /// The data type that the options or the header name.
+    pub(super) spec: Option<&'a str>,
+    /// The candidates among the user's types.
+    pub(super) own: &'a [Type<'a>],
+    pub(super) initial: &'a [Datum],
+    pub(super) meanings: &'a mut Meanings,
+    pub(super) notes: &'a mut Vec<String>,
+    pub(super) idle: &'a mut Vec<IdleEntry>,
+}
+
+/// The types that have the functions of a history.
+struct Candidates<'a> {
+    /// The simplest is first.
+    kinds: Vec<Type<'a>>,
+    /// No basic type fits. Otherwise only versions can show that the history is of one of these.
+    is_required: bool,
+}
+
+impl<'a> Translation<'a> {
+    /// Gives the records their standard form and returns the name of their type, unless that is a basic one.
+    ///
+    /// # Errors
+    /// If an operation fits no call of the type, or if the history fits two types.
+    pub(super) fn run(mut self) -> Result<Option<String>, FormatError> {
+        self.ops.retain(|op| self.rows[op.call].is_of_client());
+        let words = self.function_words();
+        let Some(mut candidates) = self.candidates(&words) else { return Ok(None) };
+
+        versions::choose_field(self.rows);
+        let mut vocabulary = Vocabulary::new(self.own);
+        let mut operations = self.collect(&words, &candidates.kinds, &mut vocabulary)?;
+        let expects_version = self.narrow_by_versions(&mut candidates, &mut operations)?;
+        let kinds = candidates.kinds;
+        if kinds.is_empty() {
+            return Ok(None);
+        }
+        if self.unwrap_results(&operations, &kinds, &words) {
+            operations = self.collect(&words, &kinds, &mut vocabulary)?;
+        }
+
+        let mut doubts = results::classify(&mut operations, self.rows, &kinds, &words, self.initial)?;
+        let kind = calls::assign(&mut operations, &kinds, &words)?;
+        doubts.extend(results::doubts(&operations, self.rows, kind, self.header.is_some()));
+        doubts.extend(self.doubts_about_versions(&operations, kind, expects_version));
+        doubts.into_iter().for_each(|doubt| self.meanings.list(doubt));
+
+        let is_set =
+            !self.is_named() && self.own.is_empty() && sets::is_plain(kind, &operations, self.initial);
+        if self.spec == Some(SpecKind::Set.name()) && !self.is_named() && !is_set {
+            return Ok(None);
+        }
+        self.apply_entries(&mut operations, kind)?;
+        self.doubt_flags();
+        self.rewrite(&operations, kind, is_set, &mut vocabulary)?;
+
+        let name = if is_set { SpecKind::Set.name() } else { kind.name };
+        let entries = Mapping { spec: Some(name.into()), expects_version, ..Mapping::default() };
+        self.meanings.list(Assumption::new(AssumptionKind::DataType, entries));
+        Ok(Some(name.into()))
     }
-    let built_in = built_in
-        .iter()
-        .filter_map(|&kind| Type::built_in(kind))
-        .filter(|kind| is_asked || kind.knows(&words));
-    let mut kinds: Vec<Type<'_>> = if own.is_empty() { built_in.collect() } else { own.to_vec() };
-    // The plain types have no place for the lengths that Redis' pushes answer, or for Java's `replace(key, old, new)`.
-    let says_more = |op: &Op| {
-        let is = |name: &str| rows[op.call].function().is_some_and(|own| own.eq_ignore_ascii_case(name));
-        match op.answer.and_then(|at| rows[at].get(Member::Result)) {
-            Some(Datum::Int(_)) => is("lpush") || is("rpush"),
-            Some(Datum::Bool(_)) => {
-                is("replace") && matches!(rows[op.call].get(Member::Value), Some(Datum::List(_)))
+
+    /// Whether the options or the header name such a type.
+    fn is_named(&self) -> bool {
+        self.spec.is_some_and(|spec| SpecKind::named(spec).is_some() || !self.own.is_empty())
+    }
+
+    /// The functions of the history. A type that is named takes the general aliases too.
+    fn function_words(&mut self) -> Words {
+        let words = types::words(self.ops.iter().map(|op| &self.rows[op.call]));
+        let named = self.spec.and_then(SpecKind::named).and_then(Type::built_in);
+        let Some(kind) = named.filter(|kind| !kind.has_all(&words)) else { return words };
+        kind.replace_aliases(self.rows, &words);
+        types::words(self.ops.iter().map(|op| &self.rows[op.call]))
+    }
+
+    /// `None` if the history is of a basic type.
+    fn candidates(&self, words: &Words) -> Option<Candidates<'a>> {
+        let named = self.spec.and_then(SpecKind::named);
+        let built_in = match self.spec {
+            _ if !self.own.is_empty() => {
+                return Some(Candidates { kinds: self.own.to_vec(), is_required: true });
             }
-            _ => false,
-        }
-    };
-    let needs_deletes = spec.is_none() && deletes::contradict(rows, &ops);
-    if needs_deletes {
-        // A deque has `put` and `remove` too.
-        kinds.retain(|kind| kind.name != SpecKind::Deque.name());
-    }
-    let is_new = is_asked
-        || needs_deletes
-        || spec.is_none() && ops.iter().any(says_more)
-        || !own.is_empty()
-        || !functions::have_a_type(&words, spec) && !ops.iter().any(|op| heard::has_steps(&rows[op.call]));
-    let may_be_versioned = kinds.iter().any(Type::has_versions)
-        && (is_new
-            || !header.is_some_and(|header| header.versions)
-                && meanings.mapping().versions.is_none()
-                && versions::occur(rows));
-    if kinds.is_empty() || !is_new && !may_be_versioned {
-        return Ok(None);
-    }
-    versions::choose_field(rows);
-    heard::confirm_keys(rows, &ops)?;
-    let definitions: Vec<_> = own.iter().map(|own| own.definition).collect();
-    let mut heard = heard::all(rows, &ops, &words, &definitions, meanings.mapping().keyed.is_none());
-    for heard in &mut heard {
-        heard.is_strange &= heard.meaning != Some(Meaning::Value)
-            && !heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| initial.contains(told));
-    }
-    if meanings.mapping().zeros == Some(true) {
-        entries::drop_zeros(
-            &mut heard,
-            *kinds.iter().find(|kind| !kind.has_versions()).unwrap_or(&kinds[0]),
-            &words,
-        );
-    }
-    let is_sure = kinds.iter().all(Type::has_versions) && is_new;
-    let mut expects_version = meanings.mapping().expects_version;
-    let is_open = expects_version.is_none();
-    match may_be_versioned
-        .then(|| versions::settle(&mut heard, is_sure, has_header, &mut expects_version, notes))
-        .transpose()?
-        .flatten()
-    {
-        Some(_) if !own.is_empty() => kinds.retain(Type::has_versions),
-        Some(shown) => {
-            kinds = vec![*kinds.iter().find(|kind| kind.name == shown.name()).unwrap_or(&kinds[0])];
-        }
-        None if is_new => kinds.retain(|kind| !kind.has_versions()),
-        None => return Ok(None),
-    }
-    let mut doubts = results::choose(&mut heard, &kinds, (rows, &ops), initial)?;
-    let (kind, mut calls) = choose(&kinds, &heard, &words)?;
-    doubts.extend(results::doubts(&heard, (kind, &calls), (rows, &ops), (has_header, initial)));
-    doubts.into_iter().for_each(|doubt| meanings.list(doubt));
-    if matches!(SpecKind::named(kind.name), Some(SpecKind::MessageGroup | SpecKind::WorkQueue)) {
-        same_keys(&heard)?;
-    }
-    if is_open && expects_version == Some(true) {
-        guesses::of_expected(&heard, rows).into_iter().for_each(|assumption| meanings.list(assumption));
-    }
-    if spec.is_none() && own.is_empty() && kind.has_versions() {
-        guesses::of_type(&heard, rows, kind.name)
-            .into_iter()
-            .for_each(|assumption| meanings.list(assumption));
+            None => SpecKind::NAMED,
+            // A header with a capacity means this unless the calls say more.
+            Some("bounded-queue") if self.header.is_some() => &[SpecKind::Deque],
+            Some("set") => &[SpecKind::OrderedSet],
+            Some(_) => named.as_slice(),
+        };
+        // Only a map checks what deletes found. A deque has `put` and `remove` too.
+        let needs_map = self.spec.is_none() && deletes::contradict(self.rows, &self.ops);
+        let built_in = built_in.iter().filter(|&&kind| !needs_map || kind != SpecKind::Deque);
+        let kinds = built_in.filter_map(|&kind| Type::built_in(kind));
+        let kinds = Vec::from_iter(kinds.filter(|kind| named.is_some() || kind.knows(words)));
+
+        let is_required =
+            !kinds.is_empty() && (named.is_some() || needs_map || self.rules_out_basic_types(words));
+        let may_have_conditions = || kinds.iter().any(Type::has_versions) && self.has_open_versions();
+        if is_required || may_have_conditions() { Some(Candidates { kinds, is_required }) } else { None }
     }
 
-    let is_set = !is_asked && own.is_empty() && sets::is_plain(kind, &heard, &calls, initial);
-    if spec == Some(SpecKind::Set.name()) && !is_asked && !is_set {
-        return Ok(None);
+    fn rules_out_basic_types(&self, words: &Words) -> bool {
+        let has_steps = || self.ops.iter().any(|op| types::has_steps(&self.rows[op.call]));
+        self.spec.is_none() && self.ops.iter().any(|&op| types::has_extended_result(self.rows, op))
+            || !functions::have_a_type(words, self.spec) && !has_steps()
     }
 
-    results::fill_missing_cells(&mut heard, &calls, rows, &ops);
-    idle.extend(entries::apply_meanings(&mut heard, &mut calls, kind, rows, &ops)?);
-    if meanings.mapping().quoted_numbers == Some(true) {
-        entries::unquote(&mut heard, &calls);
+    /// Whether records have versions that are not declared to be evidence, and so may be conditions.
+    fn has_open_versions(&self) -> bool {
+        let are_evidence =
+            self.header.is_some_and(|header| header.versions) || self.meanings.mapping().versions.is_some();
+        !are_evidence && versions::occur(self.rows)
     }
 
-    // The steps for plain types do not run, and these two only propose other readings.
-    meanings.infer(rows, |rows, _| answers::of_unclear_statuses(rows, &ops));
-    if !has_header {
-        meanings.infer(rows, |rows, _| flags::omitted(rows, &ops));
-    }
-
-    let mut renamed = BTreeSet::new();
-    for ((heard, call), op) in heard.iter().zip(calls).zip(&ops) {
-        let (argument, result) = fit::arguments(kind.definition, call.0, heard)?;
-        let (outcome, result) = fit::answer(call, heard, result)?;
-        // A read without its answer gives no information, and its arguments could be mistaken for an answer.
-        let is_empty = call.0.looks() && result.is_none() && call.0.takes(&Datum::Null);
-        heard.write(rows, *op, call.0, if is_empty { Datum::Null } else { argument }, outcome, result);
-
-        let name = if is_set && call.0.name == "scan" { Function::Read.name() } else { call.0.name };
-        if name != call.0.name {
-            op.answer.into_iter().chain([op.call]).for_each(|at| rows[at].rename(name));
-        }
-        renamed.insert((heard.word, name));
-    }
-    advice.extend(heard::unclear(&heard).map(Message::new));
-    if kind.definition.is_own && !is_asked {
-        notes.push(format!("its functions show that it is of {kind}"));
-    }
-    let (name, kind) = if is_set {
-        (SpecKind::Set.name(), SpecKind::Set.with_article())
-    } else {
-        (kind.name, kind.to_string())
-    };
-    renamed.retain(|(word, name)| *word != functions::plain(name));
-    if !renamed.is_empty() {
-        let renamed: Vec<String> = renamed.iter().map(|(word, name)| format!("{word} as {name}")).collect();
-        notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
-    }
-    meanings.list(Assumption::new(
-        AssumptionKind::DataType,
-        Mapping { spec: Some(name.into()), expects_version, ..Mapping::default() },
-    ));
-    Ok(Some(name.into()))
-}
-
-/// Clients name the queue or the group when they send, but often not when they receive. Those would be two queues here.
-fn same_keys(heard: &[Heard<'_>]) -> Result<(), FormatError> {
-    match (heard.iter().find(|op| op.key.is_some()), heard.iter().find(|op| op.key.is_none())) {
-        (Some(with), Some(without)) => Err(wrong_call(
-            without.line,
-            format!("{} without a key", without.word),
-            say("its queue or group in \"key\", as on ") + at_line(with.line),
-        )),
-        _ => Ok(()),
-    }
-}
-
-/// A call, and whether all its recorded answers are null because it returns nothing.
-type Reading = (&'static Call, bool);
-
-/// The one type that fits, with the call of each operation. If several built-in types read everything alike, the first is the
-/// simplest.
-fn choose<'a>(
-    kinds: &[Type<'a>],
-    heard: &[Heard<'_>],
-    words: &BTreeSet<String>,
-) -> Result<(Type<'a>, Vec<Reading>), FormatError> {
-    let (mut chosen, mut wrong): (Option<(Type<'a>, Vec<Reading>)>, Option<FormatError>) = (None, None);
-    for &kind in kinds {
-        match (read_as(kind, heard, words), &chosen) {
-            // The type that fits longest is most likely meant.
-            (Err(error), _) => wrong = wrong.filter(|first| first.line >= error.line).or(Some(error)),
-            (Ok(calls), None) => chosen = Some((kind, calls)),
-            (Ok(calls), Some((_, first)))
-                if !kind.definition.is_own && calls.iter().zip(first).all(|(a, b)| a.0.name == b.0.name) => {}
-            (Ok(_), Some((first, _))) => {
-                let found = format!("calls that fit {first} and {kind}");
-                let either =
-                    Setting::spec_named(first.option()) + " or " + Setting::spec_named(kind.option());
-                return Err(wrong_call(heard[0].line, found, say("the name of the type: ") + either));
+    /// Keeps the types with versions if writes have conditions, and otherwise the others. Returns whether the version of a write is
+    /// the one that it expects.
+    fn narrow_by_versions(
+        &mut self,
+        candidates: &mut Candidates<'_>,
+        operations: &mut [Operation<'_>],
+    ) -> Result<Option<bool>, FormatError> {
+        let Candidates { kinds, is_required } = candidates;
+        let mut expects_version = self.meanings.mapping().expects_version;
+        if kinds.iter().any(Type::has_versions) {
+            let is_sure = *is_required && kinds.iter().all(Type::has_versions);
+            let has_header = self.header.is_some();
+            match versions::settle(operations, is_sure, has_header, &mut expects_version, self.notes)? {
+                Some(_) if !self.own.is_empty() => kinds.retain(Type::has_versions),
+                Some(shown) => {
+                    *kinds = vec![*kinds.iter().find(|kind| kind.name == shown.name()).unwrap_or(&kinds[0])];
+                }
+                None => kinds.retain(|kind| *is_required && !kind.has_versions()),
             }
         }
+        Ok(expects_version)
     }
-    chosen.ok_or_else(|| wrong.expect("a type was tried"))
-}
 
-/// The call of each operation. Operations that have the same word and the same kind of arguments are the same call.
-fn read_as(
-    kind: Type<'_>,
-    heard: &[Heard<'_>],
-    words: &BTreeSet<String>,
-) -> Result<Vec<Reading>, FormatError> {
-    let definition = kind.definition;
-    let named = |error: FormatError| FormatError {
-        expected: error.expected + format!("; see `tribunal specs {}`", kind.option()),
-        ..error
-    };
-    let meanings: FxHashMap<&str, _> = words.iter().map(|word| (&**word, kind.calls(word, words))).collect();
-    let mut groups: BTreeMap<(&str, Vec<&str>), Vec<usize>> = BTreeMap::new();
-    for (at, op) in heard.iter().enumerate() {
-        let calls = &meanings[op.word];
-        let Some(first) = calls.first() else {
-            let all: Vec<&str> = definition.calls().map(|call| call.name).collect();
-            return Err(named(wrong_call(
-                op.line,
-                format!("`{}`", op.word),
-                format!("a function: {}", all.join(", ")),
-            )));
-        };
-        let fitting: Vec<&str> = calls
-            .iter()
-            .filter(|call| fit::arguments(definition, call, op).is_ok())
-            .map(|call| call.name)
-            .collect();
-        if fitting.is_empty() {
-            let nearest = calls
-                .iter()
-                .find(|call| op.members.iter().all(|(name, _)| members::place(call, name).is_some()));
-            fit::arguments(definition, nearest.unwrap_or(first), op).map_err(named)?;
+    fn collect<'w>(
+        &self,
+        words: &'w Words,
+        kinds: &[Type<'_>],
+        vocabulary: &mut Vocabulary,
+    ) -> Result<Vec<Operation<'w>>, FormatError> {
+        let mapping = self.meanings.mapping();
+        let mut operations = operation::collect(self.rows, &self.ops, words, vocabulary, mapping)?;
+        if mapping.zeros == Some(true) {
+            let kind = kinds.iter().find(|kind| !kind.has_versions()).unwrap_or(&kinds[0]);
+            entries::drop_zeros(&mut operations, *kind, words);
         }
-        groups.entry((op.word, fitting)).or_default().push(at);
+        Ok(operations)
     }
-    let mut readings = vec![None; heard.len()];
-    for ((_, names), group) in groups {
-        let calls = || names.iter().filter_map(|name| definition.call(name));
-        let fits = |reading: Reading| {
-            let fits = |op| fit::answer(reading, op, fit::arguments(definition, reading.0, op)?.1).map(drop);
-            group.iter().try_for_each(|&at| fits(&heard[at])).map(|()| reading)
+
+    /// Takes apart the objects that a client's library puts around results, as for registers. Returns whether there are any.
+    fn unwrap_results(&mut self, operations: &[Operation<'_>], kinds: &[Type<'_>], words: &Words) -> bool {
+        let is_object =
+            |op: &Operation<'_>| matches!(op.result.as_ref().or(op.value.as_ref()), Some(Datum::Map(_)));
+        // A user's type may return any object, and the step for versions has taken theirs apart.
+        let is_known = self.own.is_empty() && !kinds.iter().any(Type::has_versions);
+        if !is_known
+            || !operations.iter().any(is_object)
+            || results::stored(operations, kinds, words, self.initial).has_objects()
+        {
+            return false;
+        }
+
+        let lists_entries = |word: &&String| {
+            kinds.iter().flat_map(|kind| kind.calls(word, words)).any(|call| call.returns == Returns::Entries)
         };
-        let is_void = group.iter().all(|&at| matches!(heard[at].result, None | Some(Datum::Null)));
-        // Any answer fits a call that returns a value, so a call that says yes or no is more likely.
-        let is_yes_or_no = group.iter().all(|&at| matches!(heard[at].result, None | Some(Datum::Bool(_))));
-        let is_likely = |call: &&Call| is_yes_or_no && !is_void && call.returns == Returns::Done;
-        let is_previous = group.iter().any(|&at| heard[at].meaning == Some(Meaning::Previous));
-        let known =
-            if is_previous { Some(Returns::Value) } else { group.iter().find_map(|&at| heard[at].returns) };
-        let mut tried = calls()
-            .filter(|call| known == Some(call.returns))
-            .chain(calls().filter(is_likely))
-            .chain(calls().filter(|call| !is_likely(call)))
-            .chain(calls().filter(|_| is_previous).filter_map(|call| entries::returning_previous(kind, call)))
-            .map(|call| (call, false))
-            .chain(calls().filter(|_| is_void).map(|call| (call, true)))
-            .map(fits);
-        let reading = tried
-            .next()
-            .expect("a call fits")
-            .or_else(|error| tried.flatten().next().ok_or(error))
-            .map_err(named)?;
-        group.iter().for_each(|&at| readings[at] = Some(reading));
+        let listings = Vec::from_iter(words.iter().filter(lists_entries).map(String::as_str));
+        let ops = Vec::from_iter(operations.iter().filter(|op| !listings.contains(&op.word)).map(|op| op.op));
+        let has_header = self.header.is_some();
+        if !has_header && !self.source.is_jepsen() {
+            super::errors::infer_nested(self.rows, &ops, self.meanings, self.source);
+        }
+        self.meanings.infer(self.rows, |rows, _| answers::of_objects(rows, &ops, has_header, self.initial));
+        true
     }
-    Ok(readings.into_iter().flatten().collect())
+
+    fn doubts_about_versions(
+        &self,
+        operations: &[Operation<'_>],
+        kind: Type<'_>,
+        expects_version: Option<bool>,
+    ) -> Vec<Assumption> {
+        let mut doubts = Vec::new();
+        if self.meanings.mapping().expects_version.is_none() && expects_version == Some(true) {
+            doubts.extend(guesses::of_expected(operations, self.rows));
+        }
+        if self.spec.is_none() && self.own.is_empty() && kind.has_versions() {
+            doubts.extend(guesses::of_type(operations, self.rows, kind.name));
+        }
+        doubts
+    }
+
+    fn apply_entries(&mut self, operations: &mut [Operation<'_>], kind: Type<'_>) -> Result<(), FormatError> {
+        results::fill_missing_cells(operations, self.rows);
+        self.idle.extend(entries::apply_meanings(operations, kind, self.rows)?);
+        if self.meanings.mapping().quoted_numbers == Some(true) {
+            entries::unquote(operations);
+        }
+        Ok(())
+    }
+
+    /// The guards of the basic types that change no record, and only propose other interpretations.
+    fn doubt_flags(&mut self) {
+        self.meanings.infer(self.rows, |rows, _| answers::of_unclear_statuses(rows, &self.ops));
+        if self.header.is_none() {
+            self.meanings.infer(self.rows, |rows, _| flags::omitted(rows, &self.ops));
+            self.meanings.infer(self.rows, |rows, _| flags::contradicted(rows));
+        }
+    }
+
+    /// Writes the operations back into their records. With `is_set`, they get the functions of a plain set.
+    fn rewrite(
+        &mut self,
+        operations: &[Operation<'_>],
+        kind: Type<'_>,
+        is_set: bool,
+        vocabulary: &mut Vocabulary,
+    ) -> Result<(), FormatError> {
+        let mut renamed = BTreeSet::new();
+        for operation in operations {
+            let call = operation.call();
+            let name = if is_set && call.name == "scan" { Function::Read.name() } else { call.name };
+            operation.write(self.rows, name, fit::standard(kind.definition, operation)?, vocabulary);
+            renamed.insert((operation.word, name));
+        }
+
+        let unclear = operations.iter().filter(|operation| operation.is_unclear).count();
+        self.notes.extend(super::errors::note_unknown(unclear as u64));
+        if kind.definition.is_own && !self.is_named() {
+            self.notes.push(format!("its functions show that it is of {kind}"));
+        }
+        renamed.retain(|(word, name)| *word != functions::plain(name));
+        if !renamed.is_empty() {
+            let kind = if is_set { SpecKind::Set.with_article() } else { kind.to_string() };
+            let renamed = Vec::from_iter(renamed.iter().map(|(word, name)| format!("{word} as {name}")));
+            self.notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
+        }
+        Ok(())
+    }
 }

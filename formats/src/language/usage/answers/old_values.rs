@@ -59,6 +59,10 @@ impl Stored<'_> {
             .all(|result| self.0.get(result.value).is_some_and(|&stored| stored >= count(result.value)))
     }
 
+    pub(crate) fn has_objects(&self) -> bool {
+        !self.all(|value| !matches!(value, Datum::Map(_)))
+    }
+
     fn all(&self, test: impl Fn(&Datum) -> bool) -> bool {
         self.0.keys().all(|value| test(value))
     }
@@ -301,7 +305,7 @@ impl<'r> Results<'r> {
         }
 
         // Such a result counts even if it fits no write, because that is when it shows a violation.
-        let stores_objects = !stored.all(|value| !matches!(value, Datum::Map(_)));
+        let stores_objects = stored.has_objects();
         let may_be_stored = |result: &Returned<'_>| match result.value {
             // A word is more likely a status.
             Datum::Text(text) => text.bytes().any(|byte| byte.is_ascii_digit()),

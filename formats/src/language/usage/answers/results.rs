@@ -131,11 +131,13 @@ fn of_words(replies: &Replies<'_>, has_header: bool) -> Vec<Assumption> {
     let (mut nothing, mut refusals, mut errors) = (Vec::new(), Vec::new(), Vec::new());
     for &reply in replies.all.iter().filter(|reply| reply.tells.is_some()) {
         match as_result(&reply.said.value, has_header) {
-            Some(Tells::Nothing) => nothing.push(reply),
+            Some(Tells::Nothing) => nothing.push((reply.row, reply.said)),
             _ if reply.row.meaning.is_some() => {}
             // A removal that would have to wait is refused.
-            Some(Tells::No) if replies.verb.function() != Function::Read => refusals.push(reply),
-            Some(_) => errors.push(reply),
+            Some(Tells::No) if replies.verb.function() != Function::Read => {
+                refusals.push((reply.row, reply.said))
+            }
+            Some(_) => errors.push((reply.row, reply.said)),
             None => {}
         }
     }
@@ -143,54 +145,50 @@ fn of_words(replies: &Replies<'_>, has_header: bool) -> Vec<Assumption> {
     let mut assumptions = Vec::new();
     if !nothing.is_empty() {
         let mut rules = Rules::default();
-        for Reply { row, said, .. } in &nothing {
-            rules.add(row, said, Some(&said.value), means(Meaning::None));
+        for (row, field) in &nothing {
+            rules.add(row, field, Some(&field.value), means(Meaning::None));
         }
         assumptions.push(
             rules.finish(AssumptionKind::ResultWord).noted(format!("read {} as null", listed(&nothing))),
         );
         if has_header {
-            assumptions.extend(as_recorded(nothing.iter().map(|reply| (reply.row, reply.said))));
+            assumptions.extend(as_recorded(nothing));
         }
     }
 
-    let as_value = |replies| hint_for(replies, "it is a value", means(Meaning::Value));
-    let as_null = |replies| hint_for(replies, "nothing was there", means(Meaning::None));
-    let as_unknown = |replies| hint_for(replies, "the outcome is unknown", outcome(Outcome::Info));
-    if let Some(first) = refusals.first() {
-        let taken = Assumption::about(
-            AssumptionKind::ErrorWord,
-            listed(&refusals),
-            first.row.line,
-            as_null(&refusals),
-        );
-        let note = format!("read {} as null", taken.subject);
-        assumptions.push(
-            taken
-                .or(as_value(&refusals), Risk::MayHide)
-                .or(as_unknown(&refusals), Risk::MayAccuse)
-                .noted(note),
-        );
+    if let Some((first, _)) = refusals.first() {
+        let taken = hint_for(&refusals, "nothing was there", means(Meaning::None));
+        let assumption = Assumption::about(AssumptionKind::ErrorWord, listed(&refusals), first.line, taken)
+            .or(hint_for(&refusals, "it is a value", means(Meaning::Value)), Risk::MayHide)
+            .or(hint_for(&refusals, "the outcome is unknown", outcome(Outcome::Info)), Risk::MayAccuse);
+        assumptions.push(assumption.noted(format!("read {} as null", listed(&refusals))));
     }
-    if let Some(first) = errors.first() {
-        let taken =
-            Assumption::about(AssumptionKind::ErrorWord, listed(&errors), first.row.line, as_value(&errors));
-        assumptions.push(
-            taken.or(as_null(&errors), Risk::MayAccuse).or(as_unknown(&errors), Risk::MayAccuse).by_default(),
-        );
-    }
+    assumptions.extend(of_error_words(&errors));
     assumptions
 }
 
+/// That results such as `timeout` are values, although nobody stored them.
+pub(in crate::language::usage) fn of_error_words(words: &[Word<'_>]) -> Option<Assumption> {
+    let line = words.first()?.0.line;
+    let taken = hint_for(words, "it is a value", means(Meaning::Value));
+    let assumption = Assumption::about(AssumptionKind::ErrorWord, listed(words), line, taken)
+        .or(hint_for(words, "nothing was there", means(Meaning::None)), Risk::MayAccuse)
+        .or(hint_for(words, "the outcome is unknown", outcome(Outcome::Info)), Risk::MayAccuse);
+    Some(assumption.by_default())
+}
+
+/// A response, and its field with a word in place of a result.
+type Word<'r> = (&'r Record, &'r Field);
+
 /// The entry that gives these results a meaning.
-fn hint_for(replies: &[Reply<'_>], case: &str, then: Effect) -> Hint {
-    let words = Test::OneOf(replies.iter().map(|reply| reply.said.value.clone()).collect());
-    Hint::rule(case, rule_for(replies.iter().map(|reply| reply.row), &replies[0].said.name, words, then))
+fn hint_for(words: &[Word<'_>], case: &str, then: Effect) -> Hint {
+    let test = Test::OneOf(words.iter().map(|(_, field)| field.value.clone()).collect());
+    Hint::rule(case, rule_for(words.iter().map(|&(row, _)| row), &words[0].1.name, test, then))
 }
 
 /// A few of these results, for a message.
-fn listed(replies: &[Reply<'_>]) -> String {
-    let words: BTreeSet<&Datum> = replies.iter().map(|reply| &reply.said.value).collect();
+fn listed(words: &[Word<'_>]) -> String {
+    let words: BTreeSet<&Datum> = words.iter().map(|(_, field)| &field.value).collect();
     Vec::from_iter(words.iter().take(3).map(|word| crate::error::shorten(&word.to_string()))).join(" or ")
 }
 

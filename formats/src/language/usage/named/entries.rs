@@ -1,22 +1,24 @@
 //! What `zeros`, `quoted_numbers` and the `result` of a rule do to calls that are identified by name.
 
 use super::super::entries::{IdleEntry, has_found, is_data, sum_after};
+use super::super::results::replace;
 use super::super::zeros::is_zero;
-use super::super::{Op, Record, spelled_number};
-use super::heard::Heard;
-use super::members::place;
-use super::types::Type;
-use super::{Reading, fit};
+use super::super::{Record, spelled_number};
+use super::calls::Reading;
+use super::fields::place;
+use super::fit;
+use super::operation::Operation;
+use super::types::{Type, Words};
 use crate::error::FormatError;
 use crate::mapping::Meaning;
 use rustc_hash::FxHashSet;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::named::{Call, Returns};
 
 /// Takes out the fields that a function has no use for, if they are always zero.
-pub(super) fn drop_zeros(all: &mut [Heard<'_>], kind: Type<'_>, words: &BTreeSet<String>) {
-    let mut by_word: BTreeMap<&str, Vec<&mut Heard<'_>>> = BTreeMap::new();
+pub(super) fn drop_zeros(all: &mut [Operation<'_>], kind: Type<'_>, words: &Words) {
+    let mut by_word: BTreeMap<&str, Vec<&mut Operation<'_>>> = BTreeMap::new();
     for op in all {
         by_word.entry(op.word).or_default().push(op);
     }
@@ -29,7 +31,7 @@ pub(super) fn drop_zeros(all: &mut [Heard<'_>], kind: Type<'_>, words: &BTreeSet
     }
 }
 
-fn drop_arguments(ops: &mut [&mut Heard<'_>], call: &Call) {
+fn drop_arguments(ops: &mut [&mut Operation<'_>], call: &Call) {
     let members = ops.iter().flat_map(|op| op.members.iter().chain(&op.answer_members));
     let set: FxHashSet<&str> = members.filter(|member| !is_zero(&member.1)).map(|member| member.0).collect();
     let is_used = |&(name, _): &(&str, Datum)| {
@@ -57,7 +59,7 @@ fn drop_arguments(ops: &mut [&mut Heard<'_>], call: &Call) {
     }
 }
 
-fn drop_results(ops: &mut [&mut Heard<'_>], call: &Call) {
+fn drop_results(ops: &mut [&mut Operation<'_>], call: &Call) {
     let is_void = ops.iter().flat_map(|op| &op.result).all(|result| {
         is_zero(result)
             && (call.returns == Returns::Nothing || *result == Datum::text("") && !call.returns.fits(result))
@@ -86,31 +88,29 @@ fn is_value(result: &Datum) -> bool {
 }
 
 /// Replaces the strings in results by the numbers that they spell, unless somebody has passed such strings.
-pub(super) fn unquote(all: &mut [Heard<'_>], calls: &[Reading]) {
-    let passes_strings = all.iter().zip(calls).any(|(op, (call, _))| {
-        let value = op.value.iter().filter(|_| !call.parameters.is_empty() && !call.looks());
+pub(super) fn unquote(all: &mut [Operation<'_>]) {
+    let passes_strings = all.iter().any(|op| {
+        let value = op.value.iter().filter(|_| !op.call().parameters.is_empty() && !op.call().looks());
         value.chain(op.members.iter().map(|member| &member.1)).any(|value| spelled_number(value).is_some())
     });
+    let to_numbers = |value: &mut Datum| replace(value, &spelled_number);
 
-    for (op, (call, _)) in all.iter_mut().zip(calls).filter(|_| !passes_strings) {
+    for op in all.iter_mut().filter(|_| !passes_strings) {
+        let call = op.call();
         let in_value = op.value.as_mut().filter(|_| call.parameters.is_empty());
         match (call.returns, op.result.as_mut().or(in_value)) {
             (Returns::Versioned, Some(Datum::List(pair))) => pair.iter_mut().take(1).for_each(to_numbers),
-            (Returns::Entries, Some(Datum::List(entries))) => entries.iter_mut().for_each(value_to_number),
+            (Returns::Entries, Some(Datum::List(entries))) => {
+                for entry in entries {
+                    if let Datum::List(pair) = entry {
+                        pair.iter_mut().skip(1).for_each(to_numbers);
+                    }
+                }
+            }
             (Returns::Version | Returns::Conditional, _) | (_, None) => {}
             (_, Some(result)) => to_numbers(result),
         }
     }
-}
-
-fn value_to_number(entry: &mut Datum) {
-    if let Datum::List(pair) = entry {
-        pair.iter_mut().skip(1).for_each(to_numbers);
-    }
-}
-
-fn to_numbers(value: &mut Datum) {
-    super::super::results::replace(value, &spelled_number);
 }
 
 /// Gives results the meanings that rules have given them. Returns `result = "none"` if no call can say that.
@@ -118,30 +118,28 @@ fn to_numbers(value: &mut Datum) {
 /// # Errors
 /// If a result is said to be the previous value, and the data type has no call that returns it.
 pub(super) fn apply_meanings(
-    all: &mut [Heard<'_>],
-    calls: &mut [Reading],
+    all: &mut [Operation<'_>],
     kind: Type<'_>,
     rows: &[Record],
-    ops: &[Op],
 ) -> Result<Option<IdleEntry>, FormatError> {
     let mut first_idle = None;
     let mut has_acted = false;
 
-    for ((heard, reading), op) in all.iter_mut().zip(calls).zip(ops) {
-        let Some(row) = op.answer.map(|at| &rows[at]).filter(|row| has_found(row)) else { continue };
-        let call = reading.0;
+    for op in all {
+        let Some(row) = op.response(rows).filter(|row| has_found(row)) else { continue };
+        let call = op.call();
         let is_none = row.meaning == Some(Meaning::None);
-        let (argument, result) = fit::arguments(kind.definition, call, heard)?;
+        let (argument, result) = fit::arguments(kind.definition, call, op)?;
 
         match call.returns {
-            _ if heard.outcome != Outcome::Ok => {}
+            _ if op.outcome != Outcome::Ok => {}
             Returns::Value | Returns::Versioned | Returns::List | Returns::Set | Returns::Entries => {
                 has_acted |= is_none;
             }
             Returns::YesOrNo | Returns::Done
                 if is_none && (call.looks() || matches!(call.name, "delete" | "remove")) =>
             {
-                heard.result = Some(Datum::Bool(false));
+                op.result = Some(Datum::Bool(false));
                 has_acted = true;
             }
             _ if is_none => _ = first_idle.get_or_insert_with(|| IdleEntry::of_result(row)),
@@ -150,10 +148,12 @@ pub(super) fn apply_meanings(
                 let amount = call.argument("value", &argument);
                 let sum =
                     result.and_then(|previous| sum_after(previous, Some(amount), call.name == "decrement"));
-                heard.result = Some(sum.ok_or_else(|| IdleEntry::of_result(row).error(""))?);
+                op.result = Some(sum.ok_or_else(|| IdleEntry::of_result(row).error(""))?);
             }
             _ => match returning_previous(kind, call) {
-                Some(other) if is_data(result) || result == Some(&Datum::Null) => *reading = (other, false),
+                Some(other) if is_data(result) || result == Some(&Datum::Null) => {
+                    op.reading = Some(Reading { call: other, is_void: false })
+                }
                 None if is_data(result) => return Err(IdleEntry::of_result(row).error("")),
                 _ => {}
             },

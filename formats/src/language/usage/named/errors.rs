@@ -1,7 +1,6 @@
 //! What the errors and codes of systems say.
 
 use super::super::functions::plain;
-use crate::ledger::is_placeholder;
 use crate::names;
 use crate::words::answers::{Tells, is_maybe, status, tells};
 use tribunal_history::history::{Datum, Outcome};
@@ -49,10 +48,10 @@ pub(super) fn word(value: &Datum) -> Option<Tells> {
 }
 
 /// What an error says: a code, a word, or a sentence around such a word.
-pub(super) fn error(said: &Datum, code: Option<i64>) -> Option<Tells> {
+pub(super) fn error(value: &Datum, code: Option<i64>) -> Option<Tells> {
     let by_code =
         code.and_then(|code| status(code).or_else(|| Some(CODES.iter().find(|one| one.0 == code)?.1)));
-    by_code.or_else(|| word(said)).or_else(|| match said {
+    by_code.or_else(|| word(value)).or_else(|| match value {
         Datum::Text(text) if mentions(text, BAD_VERSION) || mentions(text, REFUSED) => Some(Tells::No),
         // Cassandra's "no node was available" says nothing about a key.
         Datum::Text(text) if text.contains("= NoNode ") || mentions(text, &["nodedoesnot"]) => {
@@ -63,36 +62,48 @@ pub(super) fn error(said: &Datum, code: Option<i64>) -> Option<Tells> {
 }
 
 /// Whether an answer says that a version did not fit.
-pub(super) fn blames_version(said: &Datum) -> bool {
-    matches!(said, Datum::Text(text) if text.len() > 8 && BAD_VERSION.contains(&&*bare(text)))
+pub(super) fn blames_version(value: &Datum) -> bool {
+    matches!(value, Datum::Text(text) if text.len() > 8 && BAD_VERSION.contains(&&*bare(text)))
 }
 
 /// Whether an error, which may be a sentence, says that a version did not fit.
-pub(super) fn error_blames_version(said: &Datum) -> bool {
-    *said == Datum::Int(CODES[0].0)
-        || matches!(said, Datum::Text(text) if text.len() > 8 && mentions(text, BAD_VERSION))
+pub(super) fn error_blames_version(value: &Datum) -> bool {
+    *value == Datum::Int(CODES[0].0)
+        || matches!(value, Datum::Text(text) if text.len() > 8 && mentions(text, BAD_VERSION))
 }
 
-/// What the status, the error or the code of an answer says.
-#[derive(Clone, Copy)]
-pub(super) struct Status {
-    pub(super) code: Option<i64>,
-    /// It is a word for this outcome.
-    pub(super) named: Option<Outcome>,
-    pub(super) tells: Option<Tells>,
-    pub(super) blames_version: bool,
+/// What the status, the error or the code of a response says.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Status {
+    /// The call had no effect, and learnt nothing about its object.
+    Failed,
+    Tells(Tells),
+    WrongVersion,
+    Unexplained,
 }
 
 impl Status {
-    /// `None` if it stands for no error.
-    pub(super) fn of(said: &Datum) -> Option<Self> {
-        let (code, named) = match said {
-            Datum::Null | Datum::Bool(_) | Datum::Int(0) => return None,
-            Datum::Text(text) if is_placeholder(text) => return None,
+    pub(super) fn of(value: &Datum) -> Self {
+        let (code, outcome) = match value {
+            // Jepsen's errors are lists that begin with a keyword.
+            Datum::List(words) if let Some(first @ (Datum::Text(_) | Datum::Int(_))) = words.first() => {
+                return Self::of(first);
+            }
             Datum::Text(text) => (text.parse().ok(), names::outcome(text)),
             Datum::Int(code) => (Some(*code), None),
             _ => (None, None),
         };
-        Some(Self { code, named, tells: error(said, code), blames_version: error_blames_version(said) })
+        match (outcome, error(value, code)) {
+            (Some(Outcome::Ok), _) => Self::Tells(Tells::Done),
+            (Some(Outcome::Fail), _) => Self::Failed,
+            // Too many requests, or no right to ask.
+            (_, Some(Tells::No)) if code.is_some_and(|code| code > 0 && code != 409 && code != 412) => {
+                Self::Failed
+            }
+            (_, Some(Tells::No)) if error_blames_version(value) => Self::WrongVersion,
+            (_, Some(tells)) => Self::Tells(tells),
+            (Some(Outcome::Info), None) => Self::Tells(Tells::Lost),
+            (None, None) => Self::Unexplained,
+        }
     }
 }

@@ -1,16 +1,34 @@
-//! Reads an operation as one call of a type: its arguments, and its answer.
+//! Reads an operation as one call of a type: its arguments, and its response.
 
 use super::super::answers::yes_or_no;
 use super::super::functions::plain;
+use super::super::zeros::is_zero;
+use super::calls::Reading;
 use super::errors::word;
-use super::heard::Heard;
-use super::members::place;
-use super::{Reading, wrong_call};
+use super::fields::place;
+use super::operation::Operation;
+use super::wrong_call;
 use crate::error::{Cause, FormatError};
 use crate::mapping::Meaning;
 use crate::words::answers::Tells;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};
+
+/// What the records of an operation have in their standard form.
+pub(super) struct Standard {
+    pub(super) argument: Datum,
+    pub(super) outcome: Outcome,
+    pub(super) result: Option<Datum>,
+}
+
+pub(super) fn standard(definition: &Definition, op: &Operation<'_>) -> Result<Standard, FormatError> {
+    let call = op.call();
+    let (argument, result) = arguments(definition, call, op)?;
+    let (outcome, result) = response(op.reading.expect("calls are assigned"), op, result)?;
+    // A read without its result gives no information, and its arguments could be mistaken for a result.
+    let is_empty = call.looks() && result.is_none() && call.takes(&Datum::Null);
+    Ok(Standard { argument: if is_empty { Datum::Null } else { argument }, outcome, result })
+}
 
 /// The argument of the call, and the recorded result.
 ///
@@ -19,7 +37,7 @@ use tribunal_history::spec::named::{Call, Definition, Returns};
 pub(super) fn arguments<'a>(
     definition: &Definition,
     call: &Call,
-    op: &'a Heard<'_>,
+    op: &'a Operation<'_>,
 ) -> Result<(Datum, Option<&'a Datum>), FormatError> {
     let wrong = |found: String| wrong_call(op.line, format!("{} with {found}", op.word), call.expected());
     if definition.is_whole && call.is_on_all == op.key.is_some() {
@@ -126,9 +144,9 @@ pub(super) fn arguments<'a>(
 ///
 /// # Errors
 /// If the call has no such answer.
-pub(super) fn answer(
-    (call, is_void): Reading,
-    op: &Heard<'_>,
+pub(super) fn response(
+    Reading { call, is_void }: Reading,
+    op: &Operation<'_>,
     result: Option<&Datum>,
 ) -> Result<(Outcome, Option<Datum>), FormatError> {
     use Returns::{
@@ -142,13 +160,18 @@ pub(super) fn answer(
     let is_key = |result: &Datum| matches!((result, &op.key), (Datum::Text(path), Some(Datum::Text(key))) if path == key);
     let result = result.filter(|result| !(matches!(returns, Version | Conditional) && is_key(result)));
     let is_data = matches!(returns, Value | Versioned);
-    let said = result
-        .filter(|_| !is_data || op.is_strange)
-        .and_then(word)
-        .filter(|&said| !is_data || said == Tells::Nothing);
-    let result = result.filter(|_| said.is_none());
-    let is_refused = op.ok == Some(false) || result == Some(&Datum::Bool(false)) && !is_data;
-    let reason = op.tells.or(said);
+    let spelled = result.filter(|_| !is_data || op.is_unwritten).and_then(word);
+    let spelled = spelled.filter(|&tells| !is_data || tells == Tells::Nothing);
+    // "OK" may be about the request alone, but Redis' `SET NX` says yes by it.
+    let is_yes = |word: &Datum| matches!(word, Datum::Text(word) if matches!(&*plain(word), "true" | "yes"));
+    let says_yes = op.ok.is_some()
+        || spelled == Some(Tells::Done) && (call.name == "set-if-absent" || result.is_some_and(is_yes));
+    let result = result.filter(|_| spelled.is_none());
+
+    // Beside a value that somebody stored, a no says that the call changed nothing.
+    let has_value = is_data && !op.is_unwritten && result.is_some_and(|result| !is_zero(result));
+    let is_refused = op.ok == Some(false) && !has_value || result == Some(&Datum::Bool(false)) && !is_data;
+    let reason = op.tells.or(spelled).filter(|&tells| tells != Tells::Done);
     match (op.outcome, reason) {
         // A failure is an answer if its reason is an answer.
         (Outcome::Fail, Some(Tells::No | Tells::Nothing)) => {}
@@ -179,7 +202,7 @@ pub(super) fn answer(
         (Versioned, _, Some(value)) if op.version.is_some() || !returns.fits(value) => {
             Datum::List(vec![value.clone(), op.version.clone().unwrap_or(Datum::Null)])
         }
-        (YesOrNo, _, None) if op.ok.is_some() => Datum::Bool(true),
+        (YesOrNo, _, None) if says_yes => Datum::Bool(true),
         (_, _, None) | (Nothing, _, Some(Datum::Null | Datum::Bool(true))) => return Ok((Outcome::Ok, None)),
         (YesOrNo | Done, _, Some(result)) => yes_or_no(result).map_or_else(|| result.clone(), Datum::Bool),
         (Number, _, Some(text @ Datum::Text(digits))) => {

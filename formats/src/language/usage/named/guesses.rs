@@ -1,7 +1,7 @@
 //! The other readings of a history whose writes were taken for conditional ones.
 
 use super::super::Record;
-use super::heard::Heard;
+use super::operation::Operation;
 use super::versions::{is_refused, reads};
 use crate::assumption::Assumption;
 use crate::assumption::AssumptionKind::Version;
@@ -15,7 +15,7 @@ use tribunal_history::spec::SpecKind;
 
 /// The version of a write, which was taken for the expected one, may be the new one or that of the whole store. `None` if the records
 /// rule that out: a write has both or is refused for its version, or a key has two values at one version.
-pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Record]) -> Option<Assumption> {
+pub(super) fn of_expected(all: &[Operation<'_>], rows: &[Record]) -> Option<Assumption> {
     let writes = || all.iter().filter_map(|op| Some((op, expected(op)?)));
     let mut states = all.iter().filter(|op| is_done(op)).filter_map(|op| {
         let value = op.result.as_ref().filter(|_| reads(op)).or(op.value.as_ref())?;
@@ -39,12 +39,13 @@ pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Record]) -> Option<Assumpti
 }
 
 /// The data type, which the versions have suggested.
-pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<Assumption> {
+pub(super) fn of_type(all: &[Operation<'_>], rows: &[Record], kind: &str) -> Option<Assumption> {
     let conditional = || all.iter().filter(|op| expected(op).is_some());
     let line = conditional().next().or(all.first())?.line;
 
-    let has_pair =
-        |op: &Heard<'_>| op.word == "cas" && matches!(&op.value, Some(Datum::List(two)) if two.len() == 2);
+    let has_pair = |op: &Operation<'_>| {
+        op.word == "cas" && matches!(&op.value, Some(Datum::List(two)) if two.len() == 2)
+    };
     if conditional().any(has_pair) {
         let other = ignoring("it is the old and the new value", rows, is_version);
         return Some(
@@ -77,7 +78,7 @@ pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<
 }
 
 /// Whether no two writes made the same version, and a read has that of a write to another key.
-fn reads_show_other_keys(all: &[Heard<'_>]) -> bool {
+fn reads_show_other_keys(all: &[Operation<'_>]) -> bool {
     let versions = || all.iter().filter(|op| is_done(op)).filter_map(|op| Some((op, op.version.as_ref()?)));
     let mut keys = FxHashMap::default();
 
@@ -86,8 +87,8 @@ fn reads_show_other_keys(all: &[Heard<'_>]) -> bool {
 }
 
 /// Whether several keys seem to share one counter. If no response has a version, whether a write expects more than its key could count.
-fn may_skip(all: &[Heard<'_>]) -> bool {
-    fn shown<'h>(op: &'h Heard<'_>) -> Option<&'h Datum> {
+fn may_skip(all: &[Operation<'_>]) -> bool {
+    fn shown<'h>(op: &'h Operation<'_>) -> Option<&'h Datum> {
         match &op.result {
             _ if op.version.is_some() => op.version.as_ref(),
             Some(Datum::List(two)) if two.len() == 2 => two.last(),
@@ -110,16 +111,16 @@ fn may_skip(all: &[Heard<'_>]) -> bool {
     all.iter().any(|op| matches!(expected(op), Some(&Datum::Int(version)) if version >= writes[&op.key]))
 }
 
-fn expected<'h>(op: &'h Heard<'_>) -> Option<&'h Datum> {
+fn expected<'h>(op: &'h Operation<'_>) -> Option<&'h Datum> {
     op.members.iter().find(|member| member.0 == "expected").map(|member| &member.1)
 }
 
-fn is_done(op: &Heard<'_>) -> bool {
+fn is_done(op: &Operation<'_>) -> bool {
     op.outcome == Outcome::Ok && op.tells.is_none() && !is_refused(op)
 }
 
 fn ignoring(case: &str, rows: &[Record], is_one: fn(&str) -> bool) -> Hint {
-    let open = rows.iter().flat_map(|row| &row.fields).filter(|said| super::heard::may_be_argument(said));
-    let names: FxHashSet<&str> = open.map(|said| &*said.name).collect();
+    let open = rows.iter().flat_map(|row| &row.fields).filter(|field| super::fields::may_be_argument(field));
+    let names: FxHashSet<&str> = open.map(|field| &*field.name).collect();
     Hint::ignore(case, names.into_iter().filter(|name| is_one(name)).collect::<BTreeSet<_>>())
 }

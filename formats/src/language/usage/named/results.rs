@@ -1,97 +1,123 @@
-//! The results of calls that are identified by name, where they may be values or say something else.
+//! Whether results are values or say something else. The rules are [those of registers](super::super::answers::old_values).
 
-use super::super::answers::as_recorded;
 use super::super::answers::old_values::{Promise, Results, Returned, Stored};
-use super::super::{Field, Op, Record};
+use super::super::answers::{as_recorded, is_built_of, means, of_error_words, rule_for, yes_or_no};
+use super::super::{Field, Record};
 use super::errors::word;
-use super::heard::Heard;
-use super::members::place;
-use super::types::Type;
-use super::{Reading, wrong_call};
+use super::fields::place;
+use super::operation::Operation;
+use super::types::{Type, Words};
+use super::wrong_call;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::FormatError;
+use crate::language::quoted;
 use crate::language::risk::Risk;
-use crate::mapping::{Hint, Test};
+use crate::mapping::{Hint, Meaning, Test};
 use crate::names::{Member, Verb};
-use crate::words::answers::Tells;
-use std::cell::LazyCell;
+use crate::words::answers::{Tells, as_result};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
-use tribunal_history::spec::named::{Call, Definition, Returns};
+use tribunal_history::spec::named::{Call, Returns};
 
-/// The calls of a map that return the old value, and share a name with one that does not.
-const RETURNING: [(&str, Verb); 3] = [
-    ("get-and-set", Verb::Is(Function::Write)),
+const WRITE: Verb = Verb::Is(Function::Write);
+
+/// The calls of a map that return the old value, and what they are to a register.
+const RETURNING: [(&str, Verb); 4] = [
+    ("get-and-set", WRITE),
     ("get-or-set", Verb::PutIfAbsent),
     ("get-and-delete", Verb::Delete),
+    ("replace", WRITE),
 ];
 
-/// Decides what the words return that name several calls, such as `put`, `remove` and `take`. Returns the
-/// doubts about that.
+/// The values that operations pass to their store, and those that it begins with.
+pub(super) fn stored<'o>(
+    all: &'o [Operation<'_>],
+    kinds: &[Type<'_>],
+    words: &Words,
+    initial: &'o [Datum],
+) -> Stored<'o> {
+    let stores = |kind: &Type<'_>, call: &Call| {
+        place(call, "value").is_some() || kind.definition.is_own && !call.parameters.is_empty()
+    };
+    // For each function that stores: the most arguments that it takes.
+    let arity = |word| {
+        let calls = kinds
+            .iter()
+            .flat_map(|kind| kind.calls(word, words).into_iter().filter(|call| stores(kind, call)));
+        Some((word, calls.map(|call| call.parameters.len()).max()?))
+    };
+    let arities: BTreeMap<&str, usize> = words.iter().map(String::as_str).filter_map(arity).collect();
+
+    let mut values = Vec::from_iter(initial);
+    for op in all {
+        let Some(&arity) = arities.get(op.word) else { continue };
+        values.extend(op.members.iter().map(|(_, value)| value).chain(&op.value));
+        if let Some(Datum::List(arguments)) = op.value.as_ref().filter(|_| arity > 1) {
+            values.extend(arguments);
+        }
+    }
+    values.into_iter().collect()
+}
+
+/// Marks the results that nobody stored, and decides what the functions return that name several calls, such as `put` and `take`.
+/// Returns the doubts about that.
 ///
 /// # Errors
 /// If the responses of a write repeat its argument, but one has another value.
-pub(super) fn choose(
-    all: &mut [Heard<'_>],
+pub(super) fn classify(
+    all: &mut [Operation<'_>],
+    rows: &[Record],
     kinds: &[Type<'_>],
-    (rows, ops): (&[Record], &[Op]),
+    words: &Words,
     initial: &[Datum],
 ) -> Result<Vec<Assumption>, FormatError> {
-    let types =
-        Vec::from_iter(kinds.iter().map(|kind| kind.definition).filter(|definition| !definition.is_own));
-    let mut by_word: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for (at, op) in all.iter().enumerate() {
-        if op.outcome == Outcome::Ok && op.result.is_some() && op.meaning.is_none() {
-            by_word.entry(op.word).or_default().push(at);
-        }
-    }
+    let stored = stored(all, kinds, words, initial);
+    let appends = words.contains("append");
+    let is_written = |value: &Datum| {
+        stored.contains(value) || appends && is_built_of(value, &|part| stored.contains(part))
+    };
+    let is_unwritten = |op: &Operation<'_>| {
+        op.meaning != Some(Meaning::Value) && !op.result.iter().chain(&op.value).take(1).any(is_written)
+    };
+    let unwritten = Vec::from_iter(all.iter().map(is_unwritten));
 
-    let stored = LazyCell::new(|| stored_values(all, &types, initial));
+    let mut by_word: BTreeMap<&str, Vec<&Operation<'_>>> = BTreeMap::new();
+    for op in all.iter().filter(|op| is_open(op, rows)) {
+        by_word.entry(op.word).or_default().push(op);
+    }
     let mut doubts = Vec::new();
-    let mut chosen = Vec::new();
-    for (word, mut group) in by_word {
-        let calls =
-            Vec::from_iter(types.iter().flat_map(|of| of.calls()).filter(|call| call.is_called(word)));
+    let mut returns = BTreeMap::new();
+    for (word, group) in by_word {
+        let built_in = kinds.iter().filter(|kind| !kind.definition.is_own);
+        let calls = Vec::from_iter(
+            built_in.flat_map(|kind| kind.definition.calls()).filter(|call| call.is_called(word)),
+        );
         let may_return = |returns| calls.iter().any(|call| call.returns == returns);
         if may_return(Returns::Value) && may_return(Returns::List) {
-            let results = group.iter().filter_map(|&at| all[at].result.as_ref());
-            chosen.push((one_or_several(results, &stored), group));
-            continue;
-        }
-
-        let Some(verb) = verb_of(&calls) else { continue };
-        // Java's `remove(key, value)` is another call.
-        group.retain(|&at| {
-            verb != Verb::Delete || all[at].value.as_ref().is_none_or(|value| *value == Datum::Null)
-        });
-        let Some((response, said)) = group.first().and_then(|&at| result_field(rows, ops[at])) else {
-            continue;
-        };
-
-        let results = results_of(all, &group, verb, said.member == Some(Member::Value));
-        if results.repeat_arguments()
-            && let Some(stray) = results.all.iter().position(|result| !result.is_echo)
-        {
-            let found = format!("{word} with the answer {}", results.all[stray].value);
-            return Err(wrong_call(all[group[stray]].line, found, "its argument, as in the other responses"));
-        }
-
-        let choice = results.choose(&stored);
-        let name = response.recorded().unwrap_or(word);
-        // A map checks a null in any case.
-        if results.all.iter().any(|result| *result.value != Datum::Null) {
-            let functions = Test::is(Datum::text(name));
-            doubts.extend(results.doubt(choice, (name, &functions), &said.name, response.line));
-        }
-        if choice.are_old {
-            chosen.push((Some(Returns::Value), group));
+            returns.insert(word, one_or_several(group.iter().filter_map(|op| op.result.as_ref()), &stored));
+        } else if are_old_values(group, rows, &calls, &stored, &mut doubts)? {
+            returns.insert(word, Some(Returns::Value));
         }
     }
 
-    for (returns, group) in chosen {
-        group.into_iter().for_each(|at| all[at].returns = returns);
+    for (op, is_unwritten) in all.iter_mut().zip(unwritten) {
+        op.is_unwritten = is_unwritten;
+        op.returns =
+            returns.get(op.word).copied().flatten().filter(|_| op.result.is_some() && is_open(op, rows));
     }
     Ok(doubts)
+}
+
+/// Whether an operation has succeeded, and returned something whose meaning no rule gives.
+fn is_open(op: &Operation<'_>, rows: &[Record]) -> bool {
+    let repeats = || !op.is_one_line && result_field(op, rows).is_some();
+    op.outcome == Outcome::Ok && op.meaning.is_none() && (op.result.is_some() || repeats())
+}
+
+/// The response of an operation, and the field in which it would have its result.
+fn result_field<'r>(op: &Operation<'_>, rows: &'r [Record]) -> Option<(&'r Record, &'r Field)> {
+    let response = op.response(rows)?;
+    Some((response, response.field(Member::Result).or(response.field(Member::Value))?))
 }
 
 /// Whether the lists that a function returns were each stored as one value, or are batches of values.
@@ -103,11 +129,8 @@ fn one_or_several<'r>(
     let is_one = |result: &Datum| {
         *result == Datum::Null || stored.contains(result) && *result != Datum::List(Vec::new())
     };
+    let is_batch = |result: &Datum| matches!(result, Datum::List(items) if items.iter().all(|item| stored.contains(item)));
     let mut others = results.clone().filter(|result| !is_one(result));
-    let is_batch = |result: &Datum| match result {
-        Datum::List(items) => items.iter().all(|item| stored.contains(item)),
-        _ => false,
-    };
 
     if others.clone().next().is_none() {
         Some(Returns::Value)
@@ -118,163 +141,143 @@ fn one_or_several<'r>(
     }
 }
 
-/// What some calls of one name do, if one of them returns the old value and another does not.
-fn verb_of(calls: &[&Call]) -> Option<Verb> {
-    let (_, verb) = RETURNING.iter().find(|(name, _)| calls.iter().any(|call| call.name == *name))?;
-    if calls.iter().all(|call| call.returns == Returns::Value) { None } else { Some(*verb) }
-}
-
-fn result_field(rows: &[Record], op: Op) -> Option<(&Record, &Field)> {
-    let response = &rows[op.answer?];
-    Some((response, response.field(Member::Result).or(response.field(Member::Value))?))
-}
-
-fn results_of<'h>(all: &'h [Heard<'_>], group: &[usize], verb: Verb, are_in_value: bool) -> Results<'h> {
-    let ops = || group.iter().map(|&at| &all[at]);
-    let returned = |op: &'h Heard<'_>| {
-        let value = op.result.as_ref().unwrap_or(&Datum::Null);
-        Returned { value, is_echo: *value != Datum::Null && op.value.as_ref() == Some(value), weight: 1 }
+/// Whether the operations of one function, which is one of these calls, return the values that they found.
+fn are_old_values(
+    mut group: Vec<&Operation<'_>>,
+    rows: &[Record],
+    calls: &[&Call],
+    stored: &Stored<'_>,
+    doubts: &mut Vec<Assumption>,
+) -> Result<bool, FormatError> {
+    let Some(&(name, verb)) = RETURNING.iter().find(|(name, _)| calls.iter().any(|call| call.name == *name))
+    else {
+        return Ok(false);
     };
-    Results {
-        verb,
-        promise: Promise::of(all[group[0]].word, verb),
-        all: ops().map(returned).collect(),
-        are_in_value,
-        has_refusals: ops().any(|op| op.ok == Some(false)),
+    let is_certain = name == "replace" || calls.iter().all(|call| call.returns == Returns::Value);
+    // Java's `remove(key, value)` and `replace(key, old, new)` are other calls.
+    group.retain(|op| match &op.value {
+        Some(Datum::List(_)) if name == "replace" => false,
+        value => verb != Verb::Delete || value.as_ref().is_none_or(|value| *value == Datum::Null),
+    });
+    let are_echoes = group.iter().all(|op| op.result.is_none());
+    group.retain(|op| are_echoes || op.result.is_some());
+    let Some((response, field)) = group.first().and_then(|op| result_field(op, rows)) else {
+        return Ok(false);
+    };
+    if is_certain && !are_echoes {
+        return Ok(false);
+    }
+
+    let returned = group.iter().filter_map(|op| {
+        let value = op.result.as_ref().or(op.value.as_ref())?;
+        Some(Returned {
+            value,
+            is_echo: *value != Datum::Null && op.value.as_ref() == Some(value),
+            weight: 1,
+        })
+    });
+    let results = Results {
+        verb: if is_certain { WRITE } else { verb },
+        promise: if is_certain { Promise::OldValue } else { Promise::of(group[0].word, verb) },
+        all: returned.collect(),
+        are_in_value: field.member == Some(Member::Value),
+        has_refusals: group.iter().any(|op| op.ok == Some(false)),
         is_beside_void: false,
-    }
-}
-
-fn stored_values<'h>(all: &'h [Heard<'_>], types: &[&Definition], initial: &'h [Datum]) -> Stored<'h> {
-    let mut calls = BTreeMap::new();
-    let mut values = Vec::from_iter(initial);
-    for op in all {
-        let storing = |of: &&Definition| {
-            let meant = of.meant(op.word, &|_| false);
-            of.calls().find(|call| {
-                (meant == Some(call.name) || call.is_called(op.word)) && place(call, "value").is_some()
-            })
-        };
-        let find = || types.iter().find_map(storing);
-        let Some(call) = *calls.entry(op.word).or_insert_with(find) else { continue };
-
-        values.extend(op.members.iter().map(|(_, value)| value));
-        match &op.value {
-            Some(Datum::List(pair)) if call.name == "cas" => values.extend(pair),
-            value => values.extend(value),
-        }
-    }
-    values.into_iter().collect()
-}
-
-/// The doubts about results that their calls do not check as they were recorded.
-pub(super) fn doubts(
-    all: &[Heard<'_>],
-    (kind, calls): (Type<'_>, &[Reading]),
-    (rows, ops): (&[Record], &[Op]),
-    (has_header, initial): (bool, &[Datum]),
-) -> Vec<Assumption> {
-    let mut doubts = Vec::new();
-    if has_header {
-        doubts.extend(words_for_nothing(all, calls, rows, ops));
-    }
-    if kind.definition.is_own {
-        return doubts;
-    }
-
-    let mut echoes: BTreeMap<&str, Vec<(&Record, Returned<'_>)>> = BTreeMap::new();
-    let mut confirmed = None;
-    for ((heard, (call, _)), &op) in
-        all.iter().zip(calls).zip(ops).filter(|((heard, _), _)| heard.outcome == Outcome::Ok)
+    };
+    if results.repeat_arguments()
+        && let Some(stray) = results.all.iter().position(|result| !result.is_echo)
     {
-        let Some((response, said)) = result_field(rows, op) else { continue };
-        if call.name == "set" && heard.result == Some(Datum::Bool(true)) {
-            let is_conditional =
-                kind.definition.call("set-if-absent").is_some_and(|other| other.is_called(heard.word));
-            confirmed = confirmed.or(if is_conditional { Some(response) } else { None });
-        } else if call.returns == Returns::Value
-            && !call.looks()
-            && !heard.is_one_line
-            && heard.result.is_none()
-            && heard.value.as_ref() == Some(&said.value)
-        {
-            echoes
-                .entry(heard.word)
-                .or_default()
-                .push((response, Returned { value: &said.value, is_echo: true, weight: 1 }));
-        }
+        let found = format!("{} with the answer {}", group[0].word, results.all[stray].value);
+        return Err(wrong_call(group[stray].line, found, "its argument, as in the other responses"));
     }
 
-    doubts.extend(confirmed.map(may_be_conditional));
-    let stored = LazyCell::new(|| stored_values(all, &[kind.definition], initial));
-    for responses in echoes.into_values() {
-        let first = responses[0].0;
-        let name = first.recorded().unwrap_or_default();
-        let results = Results {
-            verb: Verb::Is(Function::Write),
-            promise: Promise::OldValue,
-            all: responses.iter().map(|&(_, result)| result).collect(),
-            are_in_value: true,
-            has_refusals: false,
-            is_beside_void: false,
-        };
-        let choice = results.choose(&stored);
+    let choice = results.choose(stored);
+    let name = response.recorded().unwrap_or_default();
+    let values = || results.all.iter().map(|result| result.value);
+    // A map checks a null in any case.
+    if values().any(|value| *value != Datum::Null) {
         doubts.extend(results.doubt(
             choice,
             (name, &Test::is(Datum::text(name))),
-            Member::Value.name(),
-            first.line,
+            &field.name,
+            response.line,
         ));
+    }
+
+    // A count or an object fits only the call that returns the old value. But the first such call would have found nothing.
+    let is_flag = |value: &Datum| {
+        matches!(value, Datum::Bool(_))
+            || word(value).is_some()
+            || verb != WRITE && yes_or_no(value).is_some()
+    };
+    if !choice.are_old && !are_echoes && values().all(|value| *value != Datum::Null) && !values().all(is_flag)
+    {
+        let hint = |case, meaning| {
+            Hint::rule(case, rule_for([response], &field.name, Test::Present(true), means(meaning)))
+        };
+        let subject = format!("{} of `{name}`", quoted(&field.name));
+        let taken = hint("it is the previous value", Meaning::Previous);
+        let assumption = Assumption::about(AssumptionKind::PreviousValue, subject, response.line, taken);
+        doubts
+            .push(assumption.or(hint("it does not matter", Meaning::Ignored), Risk::MayAccuse).by_default());
+    }
+    Ok(choice.are_old)
+}
+
+/// The doubts about results that their calls do not check as they were recorded, or that may be no values.
+pub(super) fn doubts(
+    all: &[Operation<'_>],
+    rows: &[Record],
+    kind: Type<'_>,
+    has_header: bool,
+) -> Vec<Assumption> {
+    let succeeded = || all.iter().filter(|op| op.outcome == Outcome::Ok && op.tells.is_none());
+    let returns_data = |op: &&Operation<'_>| matches!(op.call().returns, Returns::Value | Returns::Versioned);
+    let unwritten =
+        succeeded().filter(|op| op.is_unwritten).filter(returns_data).filter_map(|op| result_field(op, rows));
+    let (nothing, mut others): (Vec<_>, Vec<_>) =
+        unwritten.partition(|(_, field)| word(&field.value) == Some(Tells::Nothing));
+
+    let mut doubts = Vec::from_iter(as_recorded(nothing).filter(|_| has_header));
+    if kind.definition.is_own {
+        return doubts;
+    }
+    others.retain(|(row, field)| row.meaning.is_none() && as_result(&field.value, has_header).is_some());
+    doubts.extend(of_error_words(&others));
+
+    // An `insert` that always says yes fits a plain write too, which is the first call of that name.
+    let conditional = kind.definition.call("set-if-absent");
+    let mut confirmed =
+        succeeded().filter(|op| op.call().name == "set" && op.result == Some(Datum::Bool(true)));
+    if let Some(response) = confirmed
+        .find(|op| conditional.is_some_and(|call| call.is_called(op.word)))
+        .and_then(|op| op.response(rows))
+    {
+        let name = response.recorded().unwrap_or_default();
+        let hint = |case: &str, meant| Hint { case: case.into(), ..Hint::function(name, meant) };
+        let taken = hint("it has no condition", "set");
+        let assumption =
+            Assumption::about(AssumptionKind::FunctionName, format!("`{name}`"), response.line, taken);
+        doubts.push(
+            assumption
+                .or(hint("it writes only where nothing is", "set-if-absent"), Risk::MayHide)
+                .by_default(),
+        );
     }
     doubts
 }
 
 /// Gives null to the updates of a data frame that lack their old value, if others of their function have one.
 /// A row of a frame, which has no text, has no other way to say null.
-pub(super) fn fill_missing_cells(all: &mut [Heard<'_>], calls: &[Reading], rows: &[Record], ops: &[Op]) {
-    if ops.iter().any(|op| !rows[op.call].text.is_empty()) {
+pub(super) fn fill_missing_cells(all: &mut [Operation<'_>], rows: &[Record]) {
+    if all.iter().any(|op| !rows[op.op.call].text.is_empty()) {
         return;
     }
-
     let returning: BTreeSet<&str> = all.iter().filter(|op| op.result.is_some()).map(|op| op.word).collect();
-    for (op, (call, _)) in all.iter_mut().zip(calls) {
-        let takes_value = !call.looks() && !call.parameters.is_empty();
-        if call.returns == Returns::Value
-            && takes_value
-            && op.outcome == Outcome::Ok
-            && returning.contains(op.word)
-        {
+    for op in all.iter_mut().filter(|op| op.outcome == Outcome::Ok && returning.contains(op.word)) {
+        let call = op.call();
+        if call.returns == Returns::Value && !call.looks() && !call.parameters.is_empty() {
             op.result.get_or_insert(Datum::Null);
         }
     }
-}
-
-/// An `insert` that always says yes fits a plain write too, which is the first call of that name.
-fn may_be_conditional(response: &Record) -> Assumption {
-    let name = response.recorded().unwrap_or_default();
-    let taken = Hint { case: "it has no condition".into(), ..Hint::function(name, "set") };
-    let other =
-        Hint { case: "it writes only where nothing is".into(), ..Hint::function(name, "set-if-absent") };
-    Assumption::about(AssumptionKind::FunctionName, format!("`{name}`"), response.line, taken)
-        .or(other, Risk::MayHide)
-        .by_default()
-}
-
-/// The doubt about results such as `"nil"` that are read as null.
-fn words_for_nothing(
-    all: &[Heard<'_>],
-    calls: &[Reading],
-    rows: &[Record],
-    ops: &[Op],
-) -> Option<Assumption> {
-    let is_replaced = |op: &Heard<'_>, call: &Call, said: &Field| {
-        op.outcome == Outcome::Ok
-            && op.is_strange
-            && matches!(call.returns, Returns::Value | Returns::Versioned)
-            && word(&said.value) == Some(Tells::Nothing)
-    };
-    let results = all.iter().zip(calls).zip(ops).filter_map(|((heard, (call, _)), &op)| {
-        result_field(rows, op).filter(|(_, said)| is_replaced(heard, call, said))
-    });
-    as_recorded(results)
 }

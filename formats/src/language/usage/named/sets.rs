@@ -1,20 +1,21 @@
 //! Only the ordered set knows words such as `SADD` and `members`. But more models apply to a plain set, so a history is one if it can be.
 
-use super::heard::Heard;
+use super::fit;
+use super::operation::Operation;
 use super::types::Type;
-use super::{Reading, fit};
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::SpecKind;
 
 /// Whether these are calls of an ordered set that mean the same for a plain one.
-pub(super) fn is_plain(kind: Type<'_>, heard: &[Heard<'_>], calls: &[Reading], initial: &[Datum]) -> bool {
+pub(super) fn is_plain(kind: Type<'_>, all: &[Operation<'_>], initial: &[Datum]) -> bool {
     if kind.name != SpecKind::OrderedSet.name() {
         return false;
     }
 
     let mut spellings = Spellings::default();
     initial.iter().for_each(|elements| spellings.note(elements));
-    let are_plain = heard.iter().zip(calls).all(|(op, (call, _))| {
+    let are_plain = all.iter().all(|op| {
+        let call = op.call();
         let Ok((argument, result)) = fit::arguments(kind.definition, call, op) else { return false };
         spellings.note(result.filter(|_| call.name == "scan").unwrap_or(&argument));
 

@@ -1,7 +1,7 @@
 //! The data types that a history may be of: the built-in ones, and those that the user has defined.
 
-use super::super::{Record, functions};
-use super::{members, versions, wrong_call};
+use super::super::{Op, Record, functions, keys};
+use super::{fields, versions, wrong_call};
 use crate::error::{Cause, FormatError};
 use crate::format::ReadOptions;
 use crate::names::{Member, Verb};
@@ -13,6 +13,9 @@ use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Definition, Returns};
+
+/// The functions of a history, in lower case and without separators.
+pub(super) type Words = BTreeSet<String>;
 
 /// A data type whose calls are identified by name.
 #[derive(Clone, Copy, Debug)]
@@ -38,17 +41,17 @@ impl Type<'_> {
     }
 
     /// Whether a history with these words may be of it.
-    pub(super) fn knows(&self, words: &BTreeSet<String>) -> bool {
+    pub(super) fn knows(&self, words: &Words) -> bool {
         self.definition.shown_by.is_none_or(|some| some.iter().any(|word| words.contains(*word)))
             && self.has_all(words)
     }
 
-    pub(super) fn has_all(&self, words: &BTreeSet<String>) -> bool {
+    pub(super) fn has_all(&self, words: &Words) -> bool {
         words.iter().all(|word| !self.calls(word, words).is_empty())
     }
 
     /// Replaces the general aliases that it does not list, such as `fetch`, by the standard names that it does.
-    pub(super) fn replace_aliases(&self, rows: &mut [Record], words: &BTreeSet<String>) {
+    pub(super) fn replace_aliases(&self, rows: &mut [Record], words: &Words) {
         let has = |name: &str| !self.calls(&functions::plain(name), words).is_empty();
         for row in rows {
             let standard = row.function().filter(|name| !has(name)).and_then(Verb::called).map(Verb::name);
@@ -59,7 +62,7 @@ impl Type<'_> {
     }
 
     /// The calls that a word may stand for. The call with exactly that name comes first.
-    pub(super) fn calls(&self, word: &str, words: &BTreeSet<String>) -> Vec<&'static Call> {
+    pub(super) fn calls(&self, word: &str, words: &Words) -> Vec<&'static Call> {
         let mut calls: Vec<_> = match self.definition.meant(word, &|other| words.contains(other)) {
             Some(name) => self.definition.call(name).into_iter().collect(),
             None => self.definition.calls().filter(|call| call.is_called(word)).collect(),
@@ -78,10 +81,31 @@ impl fmt::Display for Type<'_> {
     }
 }
 
-/// The functions of these calls, in lower case and without separators.
-pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Record>) -> BTreeSet<String> {
+pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Record>) -> Words {
     let spelled: FxHashSet<&str> = calls.map(|row| row.function().unwrap_or_default()).collect();
     spelled.into_iter().map(functions::plain).collect()
+}
+
+/// Whether the value of a record has the steps of a transaction, which may have any name.
+pub(super) fn has_steps(row: &Record) -> bool {
+    let is_step =
+        |step: &Datum| matches!(step, Datum::List(parts) if matches!(&parts[..], [Datum::Text(_), _, _]));
+    if row.function().is_some_and(functions::is_known) {
+        return keys::has_steps(row) && row.some(Member::Key).is_none();
+    }
+    matches!(row.get(Member::Value), Some(Datum::List(steps)) if steps.iter().any(is_step))
+}
+
+/// The basic types have no place for the lengths that Redis' pushes return, or for Java's `replace(key, old, new)`.
+pub(super) fn has_extended_result(rows: &[Record], op: Op) -> bool {
+    let is = |name: &str| rows[op.call].function().is_some_and(|own| own.eq_ignore_ascii_case(name));
+    match op.answer.and_then(|at| rows[at].get(Member::Result)) {
+        Some(Datum::Int(_)) => is("lpush") || is("rpush"),
+        Some(Datum::Bool(_)) => {
+            is("replace") && matches!(rows[op.call].get(Member::Value), Some(Datum::List(_)))
+        }
+        _ => false,
+    }
 }
 
 /// The candidates among the user's types: the named type, or the types that have all functions of the history if no plain type
@@ -141,28 +165,17 @@ pub(in crate::language::usage) fn claim_members(
     rows: &mut [Record],
     own: &[Type<'_>],
 ) -> Result<Vec<&'static str>, FormatError> {
-    use Member::{End, F, Index, Key, Outcome, Process, Start, Time, Until, Value};
+    const NEEDED: [Member; 13] = {
+        use Member::{End, F, Index, Key, Ok, Outcome, Process, Result, Start, Time, Type, Until, Value};
+        [Process, F, Key, Value, Start, End, Outcome, Ok, Type, Result, Time, Index, Until]
+    };
     let mut names = Vec::new();
     for (kind, name) in
-        own.iter().flat_map(|kind| members::arguments(kind.definition).map(move |name| (kind, name)))
+        own.iter().flat_map(|kind| fields::arguments(kind.definition).map(move |name| (kind, name)))
     {
         match Member::called(name) {
-            Some(Value) if name == Value.name() => {}
-            Some(
-                member @ (Process
-                | F
-                | Key
-                | Value
-                | Start
-                | End
-                | Outcome
-                | Member::Ok
-                | Member::Type
-                | Member::Result
-                | Time
-                | Index
-                | Until),
-            ) => {
+            Some(Member::Value) if name == Member::Value.name() => {}
+            Some(member) if NEEDED.contains(&member) => {
                 let expected = format!("another name, because that one means \"{}\"", member.name());
                 return Err(wrong_call(0, format!("an argument \"{name}\" of {kind}"), expected));
             }
