@@ -190,10 +190,20 @@ impl Interpretation {
             source.options.is_strict && own.is_empty() && named::deletes_have_results(&self.rows, &ops);
         let spec = spec.or(needs_map.then(|| SpecKind::Map.name()));
         if !source.options.takes_any_call() && (spec.is_some() || !self.meanings.mapping().is_complete) {
-            let Self { rows, meanings, notes, advice, initial, idle, .. } = self;
-            self.kind =
-                named::settle(rows, &ops, &own, spec, (header, initial), meanings, (notes, advice, idle))
-                    .map_err(of_call)?;
+            let Self { rows, meanings, notes, initial, idle, .. } = self;
+            let translation = named::Translation {
+                rows,
+                ops,
+                source,
+                header,
+                spec,
+                own: &own,
+                initial,
+                meanings,
+                notes,
+                idle,
+            };
+            self.kind = translation.run().map_err(of_call)?;
         }
         if self.kind.is_none() && !source.options.takes_any_call() {
             self.near = spec.is_none().then(|| named::near(&self.rows, source.options)).flatten();
@@ -401,7 +411,7 @@ impl Interpretation {
             self.meanings.infer(&mut self.rows, |rows, _| functions::may_be_of_map(rows, &ops));
         }
         if header.is_none() && !source.is_jepsen() {
-            self.infer_nested_errors(source, &ops);
+            errors::infer_nested(&mut self.rows, &ops, &mut self.meanings, source);
         }
         self.is_sample = self.is_sample && sample::fits_operations(&self.rows, &ops, self.meanings.infers());
         self.settle_results(source, &ops, header.is_some(), spec)?;
@@ -415,17 +425,6 @@ impl Interpretation {
         }
         self.initial_of.extend(begun_with);
         Ok(())
-    }
-
-    /// An error inside a result counts like one beside it.
-    fn infer_nested_errors(&mut self, source: &Source<'_>, ops: &[Op]) {
-        let mut is_found = false;
-        self.meanings.infer(&mut self.rows, |rows, known| {
-            errors::in_results(rows, ops, known).inspect(|_| is_found = true)
-        });
-        if is_found {
-            self.rows.iter_mut().for_each(|row| errors::mark(row, source));
-        }
     }
 
     fn settle_results(
@@ -509,13 +508,7 @@ impl Interpretation {
         meanings.infer(rows, |rows, _| answers::of_refusing_words(rows, ops));
         meanings.infer(rows, |rows, _| answers::of_outcomes(rows, ops, trusts_failures));
         meanings.infer(rows, answers::of_refusing_errors);
-        let unknown = errors::make_unknown(rows, meanings.mapping());
-        if unknown > 0 {
-            notes.push(format!(
-                "the outcome of {} is unknown, because of an error or a status",
-                count(unknown, "operation")
-            ));
-        }
+        notes.extend(errors::note_unknown(errors::make_unknown(rows, meanings.mapping())));
         meanings.infer(rows, |rows, _| swaps::beside_success(rows, ops));
 
         meanings.infer(rows, |rows, _| answers::of_nested_previous(rows, ops));

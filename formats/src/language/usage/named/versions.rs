@@ -7,7 +7,7 @@ use super::super::answers::{is_error, yes_or_no};
 use super::super::field::Name;
 use super::super::{Field, Record};
 use super::errors::{blames_version, error, error_blames_version, word};
-use super::heard::Heard;
+use super::operation::Operation;
 use super::wrong_call;
 use crate::error::FormatError;
 use crate::mapping::{Effect, Hint, Rule, Test};
@@ -74,18 +74,18 @@ fn find<'a>(members: &'a [(&str, Datum)], names: &[&str]) -> Option<&'a Datum> {
     members.iter().find(|(name, value)| names.contains(name) && *value != Datum::Null).map(|member| &member.1)
 }
 
-pub(super) fn reads(op: &Heard<'_>) -> bool {
+pub(super) fn reads(op: &Operation<'_>) -> bool {
     op.word == "read" || op.word.starts_with("get")
 }
 
-pub(super) fn is_refused(op: &Heard<'_>) -> bool {
+pub(super) fn is_refused(op: &Operation<'_>) -> bool {
     op.ok == Some(false)
         || op.result == Some(Datum::Bool(false))
         || op.tells.or(op.result.as_ref().and_then(word)) == Some(Tells::No)
 }
 
 /// The value and the version that a read showed.
-fn shown<'a>(op: &'a Heard<'_>) -> Option<(&'a Datum, &'a Datum)> {
+fn shown<'a>(op: &'a Operation<'_>) -> Option<(&'a Datum, &'a Datum)> {
     let value = op.result.as_ref().or(op.value.as_ref()).filter(|_| reads(op))?;
     match (find(&op.answer_members, EITHER).or(find(&op.members, EITHER)), value) {
         (Some(version), _) => Some((value, version)),
@@ -95,7 +95,7 @@ fn shown<'a>(op: &'a Heard<'_>) -> Option<(&'a Datum, &'a Datum)> {
 }
 
 /// Takes apart an answer such as `{"value":"a","version":3,"err":"OK"}`.
-fn unpack(op: &mut Heard<'_>) {
+fn unpack(op: &mut Operation<'_>) {
     let is_read = reads(op);
     let has_version = find(&op.members, EITHER).or(find(&op.answer_members, EITHER)).is_some();
     let is_known = |name: &str| {
@@ -124,13 +124,13 @@ fn unpack(op: &mut Heard<'_>) {
 /// # Errors
 /// If nothing shows what the version of a write means.
 pub(super) fn settle(
-    all: &mut [Heard<'_>],
+    all: &mut [Operation<'_>],
     is_sure: bool,
     has_header: bool,
     expects_version: &mut Option<bool>,
     notes: &mut Vec<String>,
 ) -> Result<Option<SpecKind>, FormatError> {
-    let used = |all: &[Heard<'_>]| -> FxHashSet<&str> {
+    let used = |all: &[Operation<'_>]| -> FxHashSet<&str> {
         all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| member.0).collect()
     };
     if !is_sure && !used(all).into_iter().any(is_version) {
@@ -141,13 +141,14 @@ pub(super) fn settle(
     let has = |names: &[&str]| names.iter().any(|name| used.contains(name));
     let is_explicit = has(EXPECTED)
         || writes().any(|op| (is_sure || op.word != "cas") && find(&op.members, &["expected"]).is_some());
-    let compares_values =
-        |op: &Heard<'_>| op.word == "cas" && (op.value.is_none() || matches!(op.value, Some(Datum::List(_))));
+    let compares_values = |op: &Operation<'_>| {
+        op.word == "cas" && (op.value.is_none() || matches!(op.value, Some(Datum::List(_))))
+    };
     if !is_sure && !is_explicit && writes().any(compares_values) {
         return Ok(None);
     }
     // No version is called "ok".
-    let is_status = |op: &Heard<'_>| find(&op.members, EXPECTED).and_then(word) == Some(Tells::Done);
+    let is_status = |op: &Operation<'_>| find(&op.members, EXPECTED).and_then(word) == Some(Tells::Done);
     if !is_sure && writes().any(is_status) {
         return Ok(None);
     }
@@ -234,7 +235,7 @@ pub(super) fn settle(
 }
 
 /// A string that a write returns is its new tag. But a word that is seen nowhere as a tag is more likely a status.
-fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), FormatError> {
+fn no_word_is_a_tag(all: &[Operation<'_>]) -> Result<(), FormatError> {
     let named = all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| &member.1);
     let tags: FxHashSet<&Datum> = all.iter().filter_map(|op| Some(shown(op)?.1)).chain(named).collect();
     let is_status = |result: &&Datum| {
@@ -260,20 +261,20 @@ fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), FormatError> {
 }
 
 /// Whether every operation has the same version, as if the field were about something else.
-fn is_constant(all: &[Heard<'_>]) -> bool {
+fn is_constant(all: &[Operation<'_>]) -> bool {
     let mut versions = all.iter().map(|op| find(&op.members, EITHER).or(find(&op.answer_members, EITHER)));
     versions.next().is_some_and(|first| versions.all(|version| version == first))
 }
 
 /// Whether a write that was done names a version that a read showed.
-fn repeats_a_read(all: &[Heard<'_>]) -> bool {
+fn repeats_a_read(all: &[Operation<'_>]) -> bool {
     let read: FxHashSet<_> = all.iter().filter_map(|op| Some((&op.key, shown(op)?.1))).collect();
     let mut done = all.iter().filter(|op| !reads(op) && op.outcome == Outcome::Ok && !is_refused(op));
     done.any(|op| find(&op.members, EITHER).is_some_and(|version| read.contains(&(&op.key, version))))
 }
 
 /// Whether a write that was done names a version that a read showed with another value.
-fn replaces_a_read(all: &[Heard<'_>]) -> bool {
+fn replaces_a_read(all: &[Operation<'_>]) -> bool {
     let read: FxHashMap<_, _> = all
         .iter()
         .rev()
@@ -287,7 +288,7 @@ fn replaces_a_read(all: &[Heard<'_>]) -> bool {
 }
 
 /// How many reads show a value with the version that a write of it names, with the next one, and not with the one that is named.
-fn compare(all: &[Heard<'_>], names: &[&str]) -> [usize; 3] {
+fn compare(all: &[Operation<'_>], names: &[&str]) -> [usize; 3] {
     let done = all.iter().filter(|op| !reads(op) && op.outcome != Outcome::Fail && !is_refused(op));
     let written: FxHashSet<_> = done
         .filter_map(|op| Some((&op.key, op.value.as_ref()?, find(&op.members, names)?.clone())))
