@@ -94,23 +94,31 @@ pub(crate) fn may_name_objects(column: &Column, context: &Context<'_>) -> bool {
         && !column.follows_from(context.history, REPEATS, |op| context.function(op))
 }
 
-/// Whether updates often have another value of the field than the last update of their key, and reads far more rarely. A field
-/// such as a node or a phase differs on both alike, so the few reads may have seen the data of another tenant.
+/// Whether values of the field take turns, and change far more often from one update of a key to the next than from an update to
+/// a read of it. A node or a phase changes on both alike, so the few reads may have seen the data of another tenant.
 fn changes_with_updates(column: &Column, context: &Context<'_>) -> bool {
-    let mut last = FxHashMap::default();
+    let mut by_key = FxHashMap::default();
+    let mut by_value = FxHashMap::default();
     let mut of_updates = Vec::new();
     let mut of_reads = Vec::new();
     for op in context.by_start() {
-        let differs = last.get(&context.object(op)).map(|&value| value != column.get(op));
+        let own = column.get(op);
         if context.stores(op) {
-            of_updates.extend(differs);
-            last.insert(context.object(op), column.get(op));
+            of_updates.extend(by_key.insert(context.object(op), own).map(|last| last != own));
+            by_value.insert(context.cell(op), own);
         } else if is_read_of_value(op, context) {
-            of_reads.extend(differs);
+            of_reads.extend(by_value.get(&context.cell(op)).map(|&written| written != own));
         }
     }
     let rate = |all: &[bool]| all.iter().filter(|&&differs| differs).count() as f64 / all.len().max(1) as f64;
-    rate(&of_updates) >= (3.0 * rate(&of_reads)).max(0.25)
+    rate(&of_updates) >= (3.0 * rate(&of_reads)).max(0.25) && !is_epoch(column, context)
+}
+
+/// Whether a field never returns to an earlier value. A term or a phase is the same for all clients at a time.
+fn is_epoch(column: &Column, context: &Context<'_>) -> bool {
+    let mut values: Vec<&Datum> = context.by_start().filter_map(|op| column.get(op)).collect();
+    values.dedup();
+    values.iter().collect::<FxHashSet<_>>().len() == values.len()
 }
 
 /// Whether one of the first reads shows that reads do not [stay apart](reads_stay_apart). For most fields, that spares the tables.
@@ -293,12 +301,6 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let statements = column.values().count();
     let is_shared = seen.iter().map(|group| group.0).collect::<FxHashSet<_>>().len() < seen.len();
     let is_of_client = seen.iter().map(|group| group.1).collect::<FxHashSet<_>>().len() == seen.len();
-    // A term or a phase is the same for all clients at a time.
-    let is_epoch = || {
-        let mut values: Vec<&Datum> = context.by_start().filter_map(|op| column.get(op)).collect();
-        values.dedup();
-        values.iter().collect::<FxHashSet<_>>().len() == values.len()
-    };
     let longest = if is_of_client { STATEMENTS_OF_AN_EXAMPLE } else { STATEMENTS };
     if statements > longest * seen.len()
         || travels_with_value(column, context)
@@ -309,7 +311,7 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     }
 
     let risk = match () {
-        () if is_shared && is_epoch() => Risk::IsolationOnly,
+        () if is_shared && is_epoch(column, context) => Risk::IsolationOnly,
         () if is_shared || is_of_client => Risk::AccusesOrHidesIsolation,
         () => Risk::Both,
     };

@@ -66,7 +66,7 @@ fn without_token(rows: &[Record], ops: &[Op]) -> Option<Assumption> {
         verb.function() == Function::Acquire && row.outcome() == Some(Outcome::Ok) && is_silent
     });
     let mut results = granted.clone().filter_map(|(call, row, verb)| reply(call, row, verb));
-    let name = &*results.find(|result| !is_blank(&result.value))?.name;
+    let name = &*results.find(|result| !is_blank(&result.value) && result.value != Datum::Bool(true))?.name;
     let empty = granted.map(|(_, row, _)| row).filter(|row| row.named(name).is_none_or(is_blank));
     let first = empty.clone().next()?;
 

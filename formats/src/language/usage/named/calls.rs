@@ -99,8 +99,9 @@ fn by_arguments(
     let fitting = calls.iter().filter(|call| fit::arguments(kind.definition, call, op).is_ok());
     let names = Vec::from_iter(fitting.map(|call| call.name));
     if names.is_empty() {
-        let nearest =
-            calls.iter().find(|call| op.members.iter().all(|(name, _)| fields::place(call, name).is_some()));
+        let nearest = calls
+            .iter()
+            .find(|call| op.arguments.iter().all(|(name, _)| fields::place(call, name).is_some()));
         fit::arguments(kind.definition, nearest.unwrap_or(first), op)?;
     }
     Ok(names)

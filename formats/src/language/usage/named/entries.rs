@@ -32,7 +32,7 @@ pub(super) fn drop_zeros(all: &mut [Operation<'_>], kind: Type<'_>, words: &Word
 }
 
 fn drop_arguments(ops: &mut [&mut Operation<'_>], call: &Call) {
-    let members = ops.iter().flat_map(|op| op.members.iter().chain(&op.answer_members));
+    let members = ops.iter().flat_map(|op| op.arguments.iter().chain(&op.response_fields));
     let set: FxHashSet<&str> = members.filter(|member| !is_zero(&member.1)).map(|member| member.0).collect();
     let is_used = |&(name, _): &(&str, Datum)| {
         set.contains(name) || place(call, name).is_some() || crate::words::is_version(name)
@@ -40,11 +40,11 @@ fn drop_arguments(ops: &mut [&mut Operation<'_>], call: &Call) {
     let values_are_zero = ops.iter().all(|op| op.value.as_ref().is_none_or(is_zero));
 
     for op in ops {
-        op.members.retain(is_used);
-        op.answer_members.retain(is_used);
+        op.arguments.retain(is_used);
+        op.response_fields.retain(is_used);
         op.key.take_if(|key| call.is_on_all && is_zero(key));
 
-        let given = op.members.iter().filter(|member| place(call, member.0).is_some()).count();
+        let given = op.arguments.iter().filter(|member| place(call, member.0).is_some()).count();
         let is_argument =
             call.parameters.len() > given && !call.is_on_all || !call.takes(&Datum::Null) && given == 0;
         let is_result = op.result.is_none()
@@ -91,7 +91,7 @@ fn is_value(result: &Datum) -> bool {
 pub(super) fn unquote(all: &mut [Operation<'_>]) {
     let passes_strings = all.iter().any(|op| {
         let value = op.value.iter().filter(|_| !op.call().parameters.is_empty() && !op.call().looks());
-        value.chain(op.members.iter().map(|member| &member.1)).any(|value| spelled_number(value).is_some())
+        value.chain(op.arguments.iter().map(|(_, value)| value)).any(|value| spelled_number(value).is_some())
     });
     let to_numbers = |value: &mut Datum| replace(value, &spelled_number);
 
@@ -116,7 +116,7 @@ pub(super) fn unquote(all: &mut [Operation<'_>]) {
 /// Gives results the meanings that rules have given them. Returns `result = "none"` if no call can say that.
 ///
 /// # Errors
-/// If a result is said to be the previous value, and the data type has no call that returns it.
+/// If a result is field to be the previous value, and the data type has no call that returns it.
 pub(super) fn apply_meanings(
     all: &mut [Operation<'_>],
     kind: Type<'_>,

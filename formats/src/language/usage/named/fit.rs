@@ -61,11 +61,11 @@ pub(super) fn arguments<'a>(
         ));
     }
     let (mut given, mut result) = (vec![None; call.parameters.len()], op.result.as_ref());
-    for (name, value) in op.members.iter().chain(&op.answer_members) {
+    for (name, value) in op.arguments.iter().chain(&op.response_fields) {
         match place(call, name) {
             Some(at) if given[at].is_none() => given[at] = Some(value),
             _ if *value == Datum::Null || *name == "multiple" && *value == Datum::Bool(false) => {}
-            // An answer in a member that is named after its content.
+            // An answer in a field that is named after its content.
             None if result.is_none()
                 && matches!(
                     (call.returns, *name),

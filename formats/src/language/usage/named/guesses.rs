@@ -112,7 +112,7 @@ fn may_skip(all: &[Operation<'_>]) -> bool {
 }
 
 fn expected<'h>(op: &'h Operation<'_>) -> Option<&'h Datum> {
-    op.members.iter().find(|member| member.0 == "expected").map(|member| &member.1)
+    op.arguments.iter().find(|member| member.0 == "expected").map(|member| &member.1)
 }
 
 fn is_done(op: &Operation<'_>) -> bool {

@@ -29,9 +29,9 @@ pub(super) struct Operation<'a> {
     pub(super) key: Option<Datum>,
     pub(super) value: Option<Datum>,
     /// The fields that are arguments of some call of some type, or versions.
-    pub(super) members: Vec<(&'static str, Datum)>,
+    pub(super) arguments: Vec<(&'static str, Datum)>,
     /// Such fields of a response that do not repeat those of its invocation.
-    pub(super) answer_members: Vec<(&'static str, Datum)>,
+    pub(super) response_fields: Vec<(&'static str, Datum)>,
     pub(super) has_until: bool,
     /// It is one record, so `value` may be its argument or its result.
     pub(super) is_one_line: bool,
@@ -172,8 +172,8 @@ impl<'a> Operation<'a> {
             word,
             key: records().find_map(|row| row.some(Member::Key).or(row.some(Member::Lock))).cloned(),
             value: call.get(Member::Value).cloned(),
-            members: Vec::new(),
-            answer_members: Vec::new(),
+            arguments: Vec::new(),
+            response_fields: Vec::new(),
             has_until: records().any(|row| row.some(Member::Until).is_some()),
             is_one_line: op.answer == Some(op.call),
             outcome: response.map_or(Outcome::Info, |row| row.event().flatten().unwrap_or(Outcome::Ok)),
@@ -220,8 +220,9 @@ impl<'a> Operation<'a> {
                     }
                     _ => continue,
                 };
-                if !self.members.contains(&argument) {
-                    let own = if at == self.op.call { &mut self.members } else { &mut self.answer_members };
+                if !self.arguments.contains(&argument) {
+                    let own =
+                        if at == self.op.call { &mut self.arguments } else { &mut self.response_fields };
                     // Most records have one such field, and memory is most of the cost of a long history.
                     own.reserve_exact(1);
                     own.push(argument);

@@ -51,7 +51,7 @@ pub(super) fn stored<'o>(
     let mut values = Vec::from_iter(initial);
     for op in all {
         let Some(&arity) = arities.get(op.word) else { continue };
-        values.extend(op.members.iter().map(|(_, value)| value).chain(&op.value));
+        values.extend(op.arguments.iter().map(|(_, value)| value).chain(&op.value));
         if let Some(Datum::List(arguments)) = op.value.as_ref().filter(|_| arity > 1) {
             values.extend(arguments);
         }

@@ -156,11 +156,11 @@ fn is_call(row: &Record) -> bool {
     row.is_operation() && row.event().is_none_or(|answer| answer.is_none()) && row.is_of_client()
 }
 
-/// Reserves the members that are arguments of these types, such as `id` or `account`, so that they mean nothing else. Returns
+/// Reserves the fields that are arguments of these types, such as `id` or `account`, so that they mean nothing else. Returns
 /// their names.
 ///
 /// # Errors
-/// If an argument has the name of a member that every history needs.
+/// If an argument has the name of a field that every history needs.
 pub(in crate::language::usage) fn claim_members(
     rows: &mut [Record],
     own: &[Type<'_>],
@@ -184,12 +184,12 @@ pub(in crate::language::usage) fn claim_members(
     }
     let mut claimed = FxHashMap::default();
     for row in rows.iter_mut().filter(|row| !names.is_empty() && row.is_operation()) {
-        for said in row.fields.iter_mut().filter(|said| said.member.is_some() && !said.is_placed) {
+        for field in row.fields.iter_mut().filter(|field| field.member.is_some() && !field.is_placed) {
             if *claimed
-                .entry(said.name.clone())
-                .or_insert_with(|| names.contains(&&*functions::plain(&said.name)))
+                .entry(field.name.clone())
+                .or_insert_with(|| names.contains(&&*functions::plain(&field.name)))
             {
-                said.member = None;
+                field.member = None;
             }
         }
     }

@@ -87,7 +87,7 @@ pub(super) fn is_refused(op: &Operation<'_>) -> bool {
 /// The value and the version that a read showed.
 fn shown<'a>(op: &'a Operation<'_>) -> Option<(&'a Datum, &'a Datum)> {
     let value = op.result.as_ref().or(op.value.as_ref()).filter(|_| reads(op))?;
-    match (find(&op.answer_members, EITHER).or(find(&op.members, EITHER)), value) {
+    match (find(&op.response_fields, EITHER).or(find(&op.arguments, EITHER)), value) {
         (Some(version), _) => Some((value, version)),
         (None, Datum::List(two)) if two.len() == 2 => Some((&two[0], &two[1])),
         _ => None,
@@ -97,7 +97,7 @@ fn shown<'a>(op: &'a Operation<'_>) -> Option<(&'a Datum, &'a Datum)> {
 /// Takes apart an answer such as `{"value":"a","version":3,"err":"OK"}`.
 fn unpack(op: &mut Operation<'_>) {
     let is_read = reads(op);
-    let has_version = find(&op.members, EITHER).or(find(&op.answer_members, EITHER)).is_some();
+    let has_version = find(&op.arguments, EITHER).or(find(&op.response_fields, EITHER)).is_some();
     let is_known = |name: &str| {
         is_version(name) || is_error(name) || matches!(Member::called(name), Some(Member::Value | Member::Ok))
     };
@@ -109,7 +109,7 @@ fn unpack(op: &mut Operation<'_>) {
     let Some(Datum::Map(members)) = told.take_if(is_reply) else { return };
     for (name, value) in members {
         match (named(&name), Member::called(&name)) {
-            (Some(name), _) => op.answer_members.push((name, value)),
+            (Some(name), _) => op.response_fields.push((name, value)),
             (_, Some(Member::Value)) => op.result = Some(value).filter(|_| is_read),
             (_, Some(_)) => op.ok = yes_or_no(&value),
             _ if value == Datum::Null || value == Datum::text("") => {}
@@ -131,7 +131,10 @@ pub(super) fn settle(
     notes: &mut Vec<String>,
 ) -> Result<Option<SpecKind>, FormatError> {
     let used = |all: &[Operation<'_>]| -> FxHashSet<&str> {
-        all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| member.0).collect()
+        all.iter()
+            .flat_map(|op| op.arguments.iter().chain(&op.response_fields))
+            .map(|member| member.0)
+            .collect()
     };
     if !is_sure && !used(all).into_iter().any(is_version) {
         return Ok(None);
@@ -140,7 +143,7 @@ pub(super) fn settle(
     let (used, writes) = (used(all), || all.iter().filter(|op| !reads(op)));
     let has = |names: &[&str]| names.iter().any(|name| used.contains(name));
     let is_explicit = has(EXPECTED)
-        || writes().any(|op| (is_sure || op.word != "cas") && find(&op.members, &["expected"]).is_some());
+        || writes().any(|op| (is_sure || op.word != "cas") && find(&op.arguments, &["expected"]).is_some());
     let compares_values = |op: &Operation<'_>| {
         op.word == "cas" && (op.value.is_none() || matches!(op.value, Some(Datum::List(_))))
     };
@@ -148,21 +151,23 @@ pub(super) fn settle(
         return Ok(None);
     }
     // No version is called "ok".
-    let is_status = |op: &Operation<'_>| find(&op.members, EXPECTED).and_then(word) == Some(Tells::Done);
+    let is_status = |op: &Operation<'_>| find(&op.arguments, EXPECTED).and_then(word) == Some(Tells::Done);
     if !is_sure && writes().any(is_status) {
         return Ok(None);
     }
     let [same, next, other] = compare(all, if is_explicit { EXPECTED } else { EITHER });
     let mut is_expected = *expects_version == Some(true);
     let is_open = !is_explicit && expects_version.is_none();
-    if let Some(first) = writes().find(|op| is_open && find(&op.members, EITHER).is_some()) {
+    if let Some(first) = writes().find(|op| is_open && find(&op.arguments, EITHER).is_some()) {
         let is_blamed = writes().any(|op| op.blames_version);
-        let is_wanted =
-            is_sure || is_blamed || writes().any(|op| is_refused(op) && find(&op.members, EITHER).is_some());
+        let is_wanted = is_sure
+            || is_blamed
+            || writes().any(|op| is_refused(op) && find(&op.arguments, EITHER).is_some());
         let names_both = has(TOLD)
-            || writes()
-                .any(|op| find(&op.members, EITHER).is_some() && find(&op.answer_members, EITHER).is_some());
-        let starts_at_zero = writes().any(|op| find(&op.members, EITHER) == Some(&Datum::Int(0)));
+            || writes().any(|op| {
+                find(&op.arguments, EITHER).is_some() && find(&op.response_fields, EITHER).is_some()
+            });
+        let starts_at_zero = writes().any(|op| find(&op.arguments, EITHER) == Some(&Datum::Int(0)));
         is_expected = match is_wanted {
             // ZooKeeper's call always names the expected one.
             true if first.word == "setdata" => true,
@@ -207,11 +212,11 @@ pub(super) fn settle(
     };
     // One jump is more likely a fault than a way to count.
     let is_tagged = used.iter().any(|name| TAGS.iter().any(|tag| name.contains(tag)))
-        || all.iter().any(|op| op.members.iter().chain(&op.answer_members).any(is_text))
+        || all.iter().any(|op| op.arguments.iter().chain(&op.response_fields).any(is_text))
         || other > if next == 0 { 1 } else { 2 * next + 2 };
     for op in all {
         let expects = is_expected && !reads(op) && op.word != "create";
-        for (name, value) in std::mem::take(&mut op.members) {
+        for (name, value) in std::mem::take(&mut op.arguments) {
             let is_either = EITHER.contains(&name);
             match name {
                 // memcached and Couchbase call the tag that a read finds by the name of the condition.
@@ -219,24 +224,27 @@ pub(super) fn settle(
                     op.version = Some(value);
                 }
                 _ if is_either && value == Datum::Null || EXPECTED.contains(&name) && reads(op) => {}
-                _ if EXPECTED.contains(&name) || is_either && expects => op.members.push(("expected", value)),
+                _ if EXPECTED.contains(&name) || is_either && expects => {
+                    op.arguments.push(("expected", value))
+                }
                 _ if is_either || TOLD.contains(&name) => op.version = Some(value),
-                _ => op.members.push((name, value)),
+                _ => op.arguments.push((name, value)),
             }
         }
-        if let Some(at) = op.answer_members.iter().position(|(name, _)| *name == "cas") {
-            op.version = Some(op.answer_members.remove(at).1);
+        if let Some(at) = op.response_fields.iter().position(|(name, _)| *name == "cas") {
+            op.version = Some(op.response_fields.remove(at).1);
         }
-        let told = find(&op.answer_members, TOLD).or(find(&op.answer_members, EITHER)).cloned();
+        let told = find(&op.response_fields, TOLD).or(find(&op.response_fields, EITHER)).cloned();
         op.version = told.or(op.version.take()).filter(|version| *version != Datum::Null);
-        op.answer_members.retain(|(name, _)| !TOLD.contains(name) && !EITHER.contains(name));
+        op.response_fields.retain(|(name, _)| !TOLD.contains(name) && !EITHER.contains(name));
     }
     Ok(Some(if is_tagged { SpecKind::TaggedRegister } else { SpecKind::VersionedRegister }))
 }
 
 /// A string that a write returns is its new tag. But a word that is seen nowhere as a tag is more likely a status.
 fn no_word_is_a_tag(all: &[Operation<'_>]) -> Result<(), FormatError> {
-    let named = all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| &member.1);
+    let named =
+        all.iter().flat_map(|op| op.arguments.iter().chain(&op.response_fields)).map(|member| &member.1);
     let tags: FxHashSet<&Datum> = all.iter().filter_map(|op| Some(shown(op)?.1)).chain(named).collect();
     let is_status = |result: &&Datum| {
         let is_word = matches!(result, Datum::Text(text) if text.len() > 3 && text.bytes().all(|byte| !byte.is_ascii_digit()) && !text.bytes().all(|byte| byte.is_ascii_hexdigit()));
@@ -262,7 +270,7 @@ fn no_word_is_a_tag(all: &[Operation<'_>]) -> Result<(), FormatError> {
 
 /// Whether every operation has the same version, as if the field were about something else.
 fn is_constant(all: &[Operation<'_>]) -> bool {
-    let mut versions = all.iter().map(|op| find(&op.members, EITHER).or(find(&op.answer_members, EITHER)));
+    let mut versions = all.iter().map(|op| find(&op.arguments, EITHER).or(find(&op.response_fields, EITHER)));
     versions.next().is_some_and(|first| versions.all(|version| version == first))
 }
 
@@ -270,7 +278,7 @@ fn is_constant(all: &[Operation<'_>]) -> bool {
 fn repeats_a_read(all: &[Operation<'_>]) -> bool {
     let read: FxHashSet<_> = all.iter().filter_map(|op| Some((&op.key, shown(op)?.1))).collect();
     let mut done = all.iter().filter(|op| !reads(op) && op.outcome == Outcome::Ok && !is_refused(op));
-    done.any(|op| find(&op.members, EITHER).is_some_and(|version| read.contains(&(&op.key, version))))
+    done.any(|op| find(&op.arguments, EITHER).is_some_and(|version| read.contains(&(&op.key, version))))
 }
 
 /// Whether a write that was done names a version that a read showed with another value.
@@ -282,7 +290,7 @@ fn replaces_a_read(all: &[Operation<'_>]) -> bool {
         .collect();
     let mut done = all.iter().filter(|op| !reads(op) && op.outcome == Outcome::Ok && !is_refused(op));
     done.any(|op| {
-        let old = find(&op.members, EITHER).and_then(|version| read.get(&(&op.key, version)));
+        let old = find(&op.arguments, EITHER).and_then(|version| read.get(&(&op.key, version)));
         old.is_some_and(|&old| Some(old) != op.value.as_ref())
     })
 }
@@ -291,7 +299,7 @@ fn replaces_a_read(all: &[Operation<'_>]) -> bool {
 fn compare(all: &[Operation<'_>], names: &[&str]) -> [usize; 3] {
     let done = all.iter().filter(|op| !reads(op) && op.outcome != Outcome::Fail && !is_refused(op));
     let written: FxHashSet<_> = done
-        .filter_map(|op| Some((&op.key, op.value.as_ref()?, find(&op.members, names)?.clone())))
+        .filter_map(|op| Some((&op.key, op.value.as_ref()?, find(&op.arguments, names)?.clone())))
         .collect();
     let values: FxHashSet<_> = written.iter().map(|write| (write.0, write.1)).collect();
     let read: FxHashSet<_> = all.iter().filter_map(|op| Some((&op.key, shown(op)?))).collect();
