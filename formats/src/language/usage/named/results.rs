@@ -15,8 +15,10 @@ use crate::language::risk::Risk;
 use crate::mapping::{Hint, Meaning, Test};
 use crate::names::{Member, Verb};
 use crate::words::answers::{Tells, as_result};
+use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal_history::history::{Datum, Function, Outcome};
+use tribunal_history::history::{Datum, Function, History, Outcome};
+use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Returns};
 
 const WRITE: Verb = Verb::Is(Function::Write);
@@ -280,4 +282,23 @@ pub(super) fn fill_missing_cells(all: &mut [Operation<'_>], rows: &[Record]) {
             op.result.get_or_insert(Datum::Null);
         }
     }
+}
+
+/// Whether a history that was read line by line has an object or a word in place of a value, and nobody stored that.
+pub(in crate::language::usage) fn has_odd_results(history: &History) -> bool {
+    let Some(kind) = history.declared_spec().and_then(SpecKind::named).and_then(Type::built_in) else {
+        return false;
+    };
+    let values = history.values();
+    let returning = kind.definition.calls().filter(|call| call.returns == Returns::Value);
+    let names = Vec::from_iter(returning.filter_map(|call| values.find(&Datum::text(call.name))));
+
+    let calls = || history.ops().filter_map(|op| history.call_values(op));
+    let results = calls().filter(|[name, ..]| names.contains(name)).map(|[.., result]| result);
+    let mut results: FxHashSet<_> = results.filter(|result| result.as_small_int().is_none()).collect();
+    for [_, _, argument, _] in calls() {
+        results.remove(&argument);
+    }
+    let mut results = results.into_iter().filter_map(|result| values.get(result));
+    results.any(|result| matches!(result, Datum::Map(_)) || as_result(&result, false).is_some())
 }
