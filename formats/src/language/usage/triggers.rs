@@ -86,6 +86,7 @@ pub(crate) fn returns_words(history: &History, has_header: bool) -> bool {
         written(history, &[Write, Put, Enqueue, Push, Insert]).for_each(|value| _ = words.remove(&value));
     }
     words.into_iter().any(|word| values.get(word).is_some_and(|word| as_result(&word, has_header).is_some()))
+        || !has_header && super::named::has_odd_results(history)
 }
 
 /// Whether reads return something else than what was written: an object for nothing, a quoted number, the elements of a set, a value
