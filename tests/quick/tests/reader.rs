@@ -4,6 +4,7 @@ mod assumptions;
 mod bad_input;
 mod cases;
 mod completions;
+mod declared;
 mod folders;
 mod layouts;
 mod listed;

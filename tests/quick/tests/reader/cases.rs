@@ -25,6 +25,7 @@ files! {
     a_clock_decides_no_verdict_by_accident,
     a_conversion_applies_everywhere_or_nowhere,
     a_cut_log_has_one_initial_value_for_each_key,
+    a_declared_field_is_used_or_refused,
     a_delete_that_finds_nothing_is_a_read,
     a_large_number_is_counted_or_refused,
     a_lock_belongs_to_its_client_in_a_list_of_events,
