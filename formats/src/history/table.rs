@@ -323,12 +323,14 @@ pub(crate) fn scan(
             columns.confirm_process(line, source)?;
         } else if !(columns.is_header(&texts) || (separator == b'|' && is_drawn(text.as_bytes()))) {
             let mut cells = recycle(spare_cells);
-            let is_row = columns.cells(&texts, &mut cells).map_err(|at| {
+            let is_telling = columns.cells(&texts, &mut cells).map_err(|at| {
                 surplus(source.name, Position { line, column: at as u64 + 1 }, &text[at..], columns.all.len())
             })?;
             let record = RawRecord::new(line, input.offset(), text, &cells).written_as(Syntax::Row { separator });
             numbers.add(&record, source)?;
 
+            let names = columns.all.iter().map(|column| &*column.name);
+            let is_row = is_telling || usage::describes_operation(&cells, names, &source.options.mapping);
             // The others are units below the header, and sums below the last row.
             others += u64::from(!is_row && !cells.is_empty());
             if is_row && !rows.row(&record) {

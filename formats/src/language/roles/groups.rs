@@ -9,6 +9,7 @@ use crate::mapping::{DURATION, Mapping, TXN};
 use crate::names::Member;
 use crate::words::fields::{Word, word};
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::cell::LazyCell;
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, ProcessId, Value};
 
@@ -31,7 +32,9 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let history = context.history;
     let is_constant =
         column.cells.len() == history.len() && column.cells.windows(2).all(|two| two[0].1 == two[1].1);
-    if history.has(Function::Txn) || is_constant || is_soon_refuted(column, context) {
+    let may_leak =
+        LazyCell::new(|| may_name_objects(column, context) && changes_with_updates(column, context));
+    if history.has(Function::Txn) || is_constant || is_soon_refuted(column, context) && !*may_leak {
         return None;
     }
 
@@ -58,7 +61,11 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     if !is_shared {
         return None;
     }
-    let risk = Risk::of_role(reads_stay_apart(column, context)?);
+    let risk = match reads_stay_apart(column, context) {
+        Some(fits_closely) => Risk::of_role(fits_closely),
+        None if *may_leak => Risk::MayHide,
+        None => return None,
+    };
 
     let member = if is_lock { Member::Lock } else { Member::Key };
     let is_named = history.ops().any(|op| context.object(op).is_some_and(|name| name != Value::NULL));
@@ -85,6 +92,33 @@ pub(crate) fn may_name_objects(column: &Column, context: &Context<'_>) -> bool {
         && (!read.is_disjoint(&updated) || cells().all(|cell| time(cell.1).is_none()))
         && cells().any(|(op, value)| *first.entry(context.object(op)).or_insert(value) != value)
         && !column.follows_from(context.history, REPEATS, |op| context.function(op))
+}
+
+/// Whether values of the field take turns, and change far more often from one update of a key to the next than from an update to
+/// a read of it. A node or a phase changes on both alike, so the few reads may have seen the data of another tenant.
+fn changes_with_updates(column: &Column, context: &Context<'_>) -> bool {
+    let mut by_key = FxHashMap::default();
+    let mut by_value = FxHashMap::default();
+    let mut of_updates = Vec::new();
+    let mut of_reads = Vec::new();
+    for op in context.by_start() {
+        let own = column.get(op);
+        if context.stores(op) {
+            of_updates.extend(by_key.insert(context.object(op), own).map(|last| last != own));
+            by_value.insert(context.cell(op), own);
+        } else if is_read_of_value(op, context) {
+            of_reads.extend(by_value.get(&context.cell(op)).map(|&written| written != own));
+        }
+    }
+    let rate = |all: &[bool]| all.iter().filter(|&&differs| differs).count() as f64 / all.len().max(1) as f64;
+    rate(&of_updates) >= (3.0 * rate(&of_reads)).max(0.25) && !is_epoch(column, context)
+}
+
+/// Whether a field never returns to an earlier value. A term or a phase is the same for all clients at a time.
+fn is_epoch(column: &Column, context: &Context<'_>) -> bool {
+    let mut values: Vec<&Datum> = context.by_start().filter_map(|op| column.get(op)).collect();
+    values.dedup();
+    values.iter().collect::<FxHashSet<_>>().len() == values.len()
 }
 
 /// Whether one of the first reads shows that reads do not [stay apart](reads_stay_apart). For most fields, that spares the tables.
@@ -267,12 +301,6 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let statements = column.values().count();
     let is_shared = seen.iter().map(|group| group.0).collect::<FxHashSet<_>>().len() < seen.len();
     let is_of_client = seen.iter().map(|group| group.1).collect::<FxHashSet<_>>().len() == seen.len();
-    // A term or a phase is the same for all clients at a time.
-    let is_epoch = || {
-        let mut values: Vec<&Datum> = context.by_start().filter_map(|op| column.get(op)).collect();
-        values.dedup();
-        values.iter().collect::<FxHashSet<_>>().len() == values.len()
-    };
     let longest = if is_of_client { STATEMENTS_OF_AN_EXAMPLE } else { STATEMENTS };
     if statements > longest * seen.len()
         || travels_with_value(column, context)
@@ -283,7 +311,7 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     }
 
     let risk = match () {
-        () if is_shared && is_epoch() => Risk::IsolationOnly,
+        () if is_shared && is_epoch(column, context) => Risk::IsolationOnly,
         () if is_shared || is_of_client => Risk::AccusesOrHidesIsolation,
         () => Risk::Both,
     };

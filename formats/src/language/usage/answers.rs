@@ -19,7 +19,7 @@ mod statuses;
 
 pub(super) use crate::words::answers::{is_error, yes_or_no};
 pub(super) use nested::of_nested_previous;
-pub(super) use results::of_results;
+pub(super) use results::{of_error_words, of_results};
 pub(super) use statuses::{coded, of_outcomes, of_refusing_errors, of_refusing_words, of_unclear_statuses};
 
 use crate::assumption::{Assumption, AssumptionKind};
@@ -181,7 +181,7 @@ pub(super) fn responses<'r>(
 }
 
 /// The field with the result of a successful operation, if it has one.
-fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
+pub(super) fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
     let function = verb.function();
     let (result, value) = (row.field(Member::Result), row.field(Member::Value));
     if row.outcome() != Some(Outcome::Ok) || row.meaning.is_some_and(|meaning| meaning != Meaning::Value) {
