@@ -36,6 +36,7 @@ mod field;
 mod flags;
 mod frames;
 mod functions;
+mod interpretation;
 mod keys;
 mod mapper;
 mod meanings;
@@ -87,7 +88,7 @@ pub(crate) use reshape::{INSTANTS, note_on_dropped};
 pub(crate) use retries::Retries;
 pub(crate) use sample::Sample;
 pub(crate) use start::begin;
-pub(crate) use steps::Interpretation;
+pub(crate) use interpretation::{Context, Findings, Interpretation};
 
 pub(crate) use times::{
     Converted, Resolutions, convert_alone, has_coarse_ends, has_distant_ends, has_several_units,
@@ -95,14 +96,11 @@ pub(crate) use times::{
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 pub(crate) use two_lines::come_in_twos;
 
-use crate::error::{Cause, FormatError};
-use crate::format::{Format, ReadOptions};
-use crate::header::Header;
+use crate::format::ReadOptions;
 use crate::json::{Fault, Scanner, Token};
 use crate::mapping::{Hint, Mapping};
 use crate::names::Member;
 use crate::record::RawRecord;
-use crate::recording::Source;
 use crate::templates::{Key, Templates};
 use field::{Field, Layouts};
 use repeats::Class;
@@ -182,67 +180,6 @@ impl Usage {
         rows.iter_mut().for_each(|row| apply::whole(row, mapping));
         rows.retain(|row| !row.is_dropped() && row.is_of_client());
         rows
-    }
-
-    /// Gives the records their standard form. `header` is tribunal's header, if the history has one, and `history` its name.
-    /// `initial` are the values that its keys begin with. A survey reads its examples with `read_alone`.
-    ///
-    /// # Errors
-    /// If something is unknown and could change a verdict.
-    pub(crate) fn interpret(
-        mut self,
-        source: &Source<'_>,
-        (header, initial): (Option<&Header>, Vec<Datum>),
-        history: &str,
-        read_alone: survey::ReadAlone<'_>,
-    ) -> Result<Interpretation, FormatError> {
-        self.rows = self.repeats.restore(self.rows, &..);
-        if let Some(path) = &source.options.mapping.each {
-            self.rows = reshape::nested(self.rows, path, &mut self.layouts, source)?;
-        }
-        if source.format != Format::Porcupine && !source.options.takes_any_call() {
-            variants::flatten(&mut self.rows, &source.options.mapping, &mut self.layouts);
-        }
-
-        let census =
-            source.options.survey.as_ref().map(|survey| (survey, survey::Census::of(&mut self.rows)));
-        let mut interpretation = Interpretation::new(self.rows, Arc::default(), source, header, initial);
-        let error = interpretation.standardize(source, header).err();
-        if let Some((survey, census)) = census {
-            survey.add(
-                source.name_of(history),
-                survey::found(&census, &interpretation, source, error.as_ref(), read_alone),
-            );
-        }
-
-        let Some(error) = error else { return Ok(interpretation) };
-        let is_lacking = matches!(error.advice.cause, Some(Cause::Lacks(_) | Cause::UnknownFunction));
-        Err(match interpretation.rows.iter().position(|row| is_lacking && row.line == error.line) {
-            Some(at) => offer(error, &interpretation.rows[at], &interpretation.rows[at + 1..]),
-            None => error,
-        })
-    }
-
-    /// Like [`interpret`](Self::interpret), for the whole records alone. `None` if they are no [`sample`] of all, or have an error.
-    pub(crate) fn interpret_sample(
-        &self,
-        source: &Source<'_>,
-        (header, initial): (Option<&Header>, Vec<Datum>),
-        history: &str,
-        read_alone: survey::ReadAlone<'_>,
-    ) -> Option<(Interpretation, Sample)> {
-        let (mut rows, repeats) = sample::draw(self, source)?;
-        let census = source.options.survey.as_ref().map(|survey| (survey, survey::Census::of(&mut rows)));
-        let mut interpretation = Interpretation::new(rows, repeats, source, header, initial);
-
-        interpretation.standardize(source, header).ok()?;
-        let sample = interpretation.sample()?;
-        if let Some((survey, census)) = census {
-            let found = survey::found(&census, &interpretation, source, None, read_alone);
-            survey.add(source.name_of(history), found);
-        }
-
-        Some((interpretation, sample))
     }
 }
 

@@ -30,7 +30,7 @@ mod versions;
 pub(super) use deletes::have_results as deletes_have_results;
 pub(super) use results::has_odd_results;
 pub(crate) use types::nearer;
-pub(super) use types::{claim_members, near, own_types};
+pub(super) use types::{Type, claim_members, near, own_types};
 
 use super::entries::IdleEntry;
 use super::meanings::Meanings;
@@ -47,7 +47,7 @@ use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Returns;
-use types::{Type, Words};
+use types::Words;
 
 /// The error about an operation that fits no call. The caller adds the file.
 fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<Phrase>) -> FormatError {

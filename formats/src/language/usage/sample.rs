@@ -7,14 +7,15 @@
 //! | asks whether some, all or the first records have a field, a word or a sort of data | gets the same answer, because each class has its first records there |
 //! | counts records | adds their [weights](Record::weight) |
 //! | decides about [times](super::times) | gets the columns of all records |
-//! | compares the data of records, or adds, drops or moves records | is ruled out by [`fits_options`], [`fits_fields`], [`fits_type`], [`fits_operations`] and [`fits_results`] |
-//! | changes data | is found out by [`Sample::new`] |
+//! | compares the data of records, or adds or moves records | is ruled out by [`fits_options`], [`fits_fields`], [`fits_type`], [`fits_operations`] and [`fits_results`] |
+//! | drops records, or joins retries | drops their repeats too; the attempts of a request are never repeats |
+//! | changes data | is found out by [`Sampling::finish`] |
 //!
-//! In the last two cases, and after an error, the repeats are restored and inference begins again. A new step must fit this table.
+//! If it is ruled out or found out, and after an error, the repeats are restored and inference begins again. A new step must fit this table.
 
 use super::field::Layouts;
 use super::repeats::{Entry, Hole, Repeats};
-use super::times::Interval;
+use super::times::{Interval, Records};
 use super::{Field, Op, Record, Usage, named, statements, variants};
 use crate::format::Format;
 use crate::json::Token;
@@ -28,6 +29,54 @@ use std::sync::Arc;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 
+/// Follows the steps, to know whether the whole records still stand for all.
+pub(super) struct Sampling {
+    repeats: Arc<Repeats>,
+    /// The converted times of all records.
+    intervals: Vec<Interval>,
+    /// No step so far has needed the data of the repeats.
+    holds: bool,
+}
+
+impl Sampling {
+    pub(super) fn new(repeats: Arc<Repeats>) -> Self {
+        Self { holds: repeats.count() > 0, repeats, intervals: Vec::new() }
+    }
+
+    /// Gives the sample up unless a condition holds.
+    pub(super) fn require(&mut self, condition: impl FnOnce() -> bool) {
+        self.holds = self.holds && condition();
+    }
+
+    /// Leaves out the repeats of the models that a step has left out.
+    pub(super) fn follow(&mut self, rows: &mut [Record]) {
+        self.require(|| rows.is_sorted_by(|one, next| one.place < next.place));
+        if !self.holds {
+            self.repeats = Arc::default();
+        } else if rows.len() < self.repeats.models.len() {
+            let mut kept = vec![false; self.repeats.models.len()];
+            for (place, row) in (0..).zip(rows) {
+                kept[std::mem::replace(&mut row.place, place) as usize] = true;
+            }
+            let mut left = Arc::make_mut(&mut self.repeats).retain(&kept).into_iter();
+            self.intervals.retain(|_| left.next() == Some(true));
+        }
+    }
+
+    /// All records, for the conversion of their times.
+    pub(super) fn records<'r>(&'r mut self, rows: &'r mut [Record]) -> Records<'r> {
+        Records { rows, repeats: &self.repeats, intervals: &mut self.intervals }
+    }
+
+    /// `rows` are the whole records in their standard form.
+    pub(super) fn finish(&mut self, rows: &[Record], mapping: &Mapping) -> Option<Sample> {
+        if !self.holds {
+            return None;
+        }
+        Sample::new(Arc::clone(&self.repeats), std::mem::take(&mut self.intervals), rows, mapping)
+    }
+}
+
 /// How repeats get their standard form from that of their models.
 pub(crate) struct Sample {
     repeats: Arc<Repeats>,
@@ -38,8 +87,8 @@ pub(crate) struct Sample {
 }
 
 impl Sample {
-    /// `rows` are the whole records in their standard form. `None` if a step has changed the data of a model.
-    pub(super) fn new(
+    /// `None` if a step has changed the data of a model.
+    fn new(
         repeats: Arc<Repeats>,
         intervals: Vec<Interval>,
         rows: &[Record],
@@ -237,9 +286,9 @@ impl StandardModel<'_> {
             (Some(Member::Start), "", Datum::Int(_)) if self.is_converted => Some(self.holes.len()),
             (Some(Member::End), "", Datum::Int(_)) if self.is_converted => Some(self.holes.len() + 1),
             (Some(member @ (Member::Key | Member::Value)), ..) if self.mapping.keyed == Some(true) => {
-                let pair = &self.row.field(Member::Value)?.name;
-                let item = format!("{}.{}{path}", &**pair, u8::from(member == Member::Value));
-                with(&|hole| *hole.said.name == item)
+                let item = format!(".{}{path}", u8::from(member == Member::Value));
+                let is_pair = |name: &str| self.mapping.member_of(name) == Some(Member::Value) && last_part(name) != "1";
+                with(&|hole| hole.said.name.strip_suffix(&item).is_some_and(is_pair))
             }
             (_, "", _) => with(&|hole| has_become(hole, field)),
             (None | Some(Member::Value), ..) => {

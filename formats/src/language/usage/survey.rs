@@ -194,7 +194,7 @@ fn missing(done: &Interpretation) -> Vec<Member> {
         let mut rows = done.rows.iter().filter(|row| concerns(row)).peekable();
         rows.peek().is_some() && rows.all(|row| members.iter().all(|&member| row.get(member).is_none()))
     };
-    let is_unknown = |row: &Record| done.kind.is_none() && row.verb().is_none() && row.get(Type).is_none();
+    let is_unknown = |row: &Record| done.findings.kind.is_none() && row.verb().is_none() && row.get(Type).is_none();
     let is_cas =
         |row: &Record| row.recorded().and_then(Verb::called).or(row.verb()) == Some(Verb::Is(Function::Cas));
     let stores = |row: &Record| {
@@ -203,7 +203,7 @@ fn missing(done: &Interpretation) -> Vec<Member> {
     let is_pair = |row: &Record| matches!(row.get(Value), Some(Datum::List(_)));
 
     let answers = [
-        (Process, done.lacks_clients || lack(&|_| true, &[Process])),
+        (Process, done.findings.lacks_clients || lack(&|_| true, &[Process])),
         (F, lack(&|_| true, &[F])),
         (Key, lack(&|row| !keys::has_steps(row), &[Key, Lock])),
         (Value, lack(&|row| stores(row) || is_unknown(row), &[Value, New])),

@@ -5,7 +5,7 @@ use crate::error::FormatError;
 use crate::json::object::members;
 use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
-use crate::usage::Usage;
+use crate::usage::{Context, Usage};
 use crate::{Format, Mapping, ReadOptions, inspect, inspect_file, read_bytes};
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -175,8 +175,8 @@ pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize
 
     let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
     let refusal = || FormatError::new("a", 0, 0, "an example", "none");
-    let (interpretation, _) =
-        usage.interpret_sample(&source, (None, Vec::new()), "", &|_, _| Err(refusal()))?;
+    let context = Context { source: &source, name: "", header: None, initial: &[], read_alone: &|_, _| Err(refusal()) };
+    let (interpretation, _) = usage.interpret_sample(context)?;
     Some(interpretation.rows.len())
 }
 

@@ -3,6 +3,7 @@
 
 use super::super::row::{Cell, Field, Row};
 use super::{Draft, Scratch};
+use crate::assumption::Assumption;
 use crate::error::FormatError;
 use crate::header::Header;
 use crate::json::Token;
@@ -10,7 +11,7 @@ use crate::mapping::Mapping;
 use crate::record::RawRecord;
 use crate::recording::{Mode, Source};
 use crate::templates::forget_reuse;
-use crate::usage::{self, Alone, Interpretation, Record, Usage};
+use crate::usage::{self, Alone, Context, Findings, Interpretation, Record, Usage};
 use std::fmt::Write;
 use tribunal_history::history::{Datum, History, OpId};
 
@@ -101,24 +102,22 @@ impl Draft<'_> {
             .chain(self.source.options.initial.iter().cloned());
         let initial: Vec<Datum> = initial.collect();
 
-        let interpretation = self
-            .interpret_sample(&records, initial.clone())
-            .or_else(|| self.interpret_all(*records, initial));
+        let interpretation = self.interpret_sample(&records, &initial).or_else(|| self.interpret_all(*records, &initial));
         interpretation.map_or((Vec::new(), None), |interpretation| {
-            (interpretation.initial_of, Some(interpretation.meanings.mapping().clone()))
+            (interpretation.findings.initial_of, Some(interpretation.meanings.mapping().clone()))
         })
+    }
+
+    /// Calls a function with what is known about the history beside its records.
+    fn with_context<T>(&self, initial: &[Datum], interpret: impl FnOnce(Context<'_>) -> T) -> T {
+        let read_alone = &|rows: &[Record], spec: Option<&str>| self.read_alone(rows, spec);
+        interpret(Context { source: &self.source, name: &self.name, header: self.header.as_ref(), initial, read_alone })
     }
 
     /// Processes the records by what a sample of them shows. Changes nothing and returns `None` if all are needed, as they are for
     /// the text and the hints of an error.
-    fn interpret_sample(&mut self, records: &Usage, initial: Vec<Datum>) -> Option<Interpretation> {
-        let read_alone = |rows: &[Record], spec: Option<&str>| self.read_alone(rows, spec);
-        let (mut interpretation, sample) = records.interpret_sample(
-            &self.source,
-            (self.header.as_ref(), initial),
-            &self.name,
-            &read_alone,
-        )?;
+    fn interpret_sample(&mut self, records: &Usage, initial: &[Datum]) -> Option<Interpretation> {
+        let (mut interpretation, sample) = self.with_context(initial, |context| records.interpret_sample(context))?;
         if self.source.options.surveys_names() {
             return Some(interpretation);
         }
@@ -133,24 +132,21 @@ impl Draft<'_> {
             begun: true,
             ..Self::new(self.source, &self.name)
         };
-        trial.take_findings(&mut interpretation);
+        trial.take_findings(&mut interpretation.findings, interpretation.meanings.assumptions());
         trial.take_sample(&interpretation.rows, &sample)?;
 
         *self = Some(trial).filter(|trial| !trial.has_stamps_out_of_order())?;
         Some(interpretation)
     }
 
-    fn interpret_all(&mut self, records: Usage, initial: Vec<Datum>) -> Option<Interpretation> {
-        let interpretation =
-            records.interpret(&self.source, (self.header.as_ref(), initial), &self.name, &|rows, spec| {
-                self.read_alone(rows, spec)
-            });
+    fn interpret_all(&mut self, records: Usage, initial: &[Datum]) -> Option<Interpretation> {
         forget_reuse();
+        let interpretation = self.with_context(initial, |context| records.interpret(context));
         let mut interpretation = interpretation.map_err(|error| self.reject(error)).ok()?;
         if self.source.options.surveys_names() {
             return Some(interpretation);
         }
-        self.take_findings(&mut interpretation);
+        self.take_findings(&mut interpretation.findings, interpretation.meanings.assumptions());
 
         let mut scratch = Scratch::default();
         let mut rows = std::mem::take(&mut interpretation.rows).into_iter();
@@ -161,7 +157,7 @@ impl Draft<'_> {
                 break;
             }
         }
-        self.error = self.error.take().map(|error| usage::nearer(error, interpretation.near.as_ref()));
+        self.error = self.error.take().map(|error| usage::nearer(error, interpretation.findings.near.as_ref()));
         Some(interpretation)
     }
 
@@ -184,22 +180,24 @@ impl Draft<'_> {
     }
 
     /// Takes over what inference has found out about the history as a whole.
-    fn take_findings(&mut self, interpretation: &mut Interpretation) {
-        self.notes.extend(interpretation.notes.drain(..));
-        self.notes.extend(interpretation.advice.drain(..));
-        self.converted = interpretation.converted;
-        self.retries = std::mem::take(&mut interpretation.retries);
-        self.lacks_clients = interpretation.lacks_clients;
-        self.sorted_by = interpretation.sorted_by;
-        interpretation.made_up_times.into_iter().for_each(|times| self.builder.set_made_up_times(times));
-        self.warnings.append(&mut interpretation.warnings);
-        self.ledger.assumptions = interpretation.meanings.assumptions().to_vec();
-        self.ledger.has_statements = interpretation.has_statements;
+    fn take_findings(&mut self, findings: &mut Findings, assumptions: &[Assumption]) {
+        self.notes.extend(findings.notes.drain(..));
+        self.notes.extend(findings.advice.drain(..));
+        self.converted = findings.converted;
+        self.retries = std::mem::take(&mut findings.retries);
+        self.lacks_clients = findings.lacks_clients;
+        self.sorted_by = findings.sorted_by;
+        if let Some(times) = findings.made_up_times {
+            self.builder.set_made_up_times(times);
+        }
+        self.warnings.append(&mut findings.warnings);
+        self.ledger.assumptions = assumptions.to_vec();
+        self.ledger.has_statements = findings.has_statements;
 
-        if let Some(kind) = interpretation.kind.take() {
+        if let Some(kind) = findings.kind.take() {
             self.header.get_or_insert_default().spec = Some(kind);
         }
-        for (key, value) in interpretation.installed.drain(..) {
+        for (key, value) in findings.installed.drain(..) {
             let value = self.builder.datum(&value);
             self.header.get_or_insert_default().initial_of.push((key.into(), value));
         }

@@ -5,24 +5,19 @@ use super::super::{
     Op, Record, calls, clients, entries, frames, keys, missing, overlap, pairs, reshape, responses, retries,
     values,
 };
-use super::Interpretation;
+use super::Steps;
 use crate::error::FormatError;
-use crate::header::Header;
 use crate::mapping::{Mapping, REQUEST, TXN};
 use crate::names::Member;
-use crate::recording::Source;
 use tribunal_history::history::{Datum, Function};
 
-impl Interpretation {
-    pub(super) fn apply_given(
-        &mut self,
-        source: &Source<'_>,
-        header: Option<&Header>,
-    ) -> Result<(), FormatError> {
-        self.confirm_ids(source)?;
+impl Steps<'_> {
+    pub(super) fn apply_given(&mut self) -> Result<(), FormatError> {
+        let source = self.source;
+        self.confirm_ids()?;
         let found = self.rows.iter().map(|row| apply::found_places(row, &source.options.mapping));
         if let Some(found) = found.reduce(|one, other| one | other) {
-            self.notes.extend(apply::unmatched(found, &source.options.mapping));
+            self.findings.notes.extend(apply::unmatched(found, &source.options.mapping));
         }
 
         // The id of a request is no field of its operation.
@@ -35,15 +30,17 @@ impl Interpretation {
 
         let mut recorded = Vec::from_iter(self.rows.iter().map(|row| Recorded::of(row, given)));
         for (row, recorded) in self.rows.iter_mut().zip(&mut recorded) {
-            request.iter().for_each(|place| retries::take_id(row, place, given));
+            if let Some(place) = &request {
+                retries::take_id(row, place, given);
+            }
             apply::names(row, given, recorded);
             if row.get(Member::F).is_none() && keys::has_steps(row) {
                 row.rename(Function::Txn.name());
             }
         }
-        self.infer_layout(source, header);
+        self.infer_layout();
 
-        let ops = self.operations(given, &recorded, source)?;
+        let ops = self.operations(given, &recorded)?;
         if !given.rules.is_empty() {
             calls::share_functions(&mut self.rows, &ops);
         }
@@ -55,12 +52,17 @@ impl Interpretation {
         if given.overlap {
             overlap::assign_lanes(&mut self.rows, &ops, given.abandoned);
         }
-        self.is_sample &= !responses::with_starts(&mut self.rows, source.is_jepsen());
-        self.reshape(source)
+        let has_only_responses = responses::with_starts(&mut self.rows, source.is_jepsen());
+        self.sampling.require(|| !has_only_responses);
+
+        self.reshape()?;
+        self.sampling.follow(&mut self.rows);
+        Ok(())
     }
 
     /// A misspelt id would leave the records apart in silence.
-    fn confirm_ids(&self, source: &Source<'_>) -> Result<(), FormatError> {
+    fn confirm_ids(&self) -> Result<(), FormatError> {
+        let source = self.source;
         for place in &source.options.mapping.fields {
             let expected = match &*place.role {
                 TXN => "the id of a transaction",
@@ -78,21 +80,25 @@ impl Interpretation {
     }
 
     /// Finds the standard fields that only their values show.
-    fn infer_layout(&mut self, source: &Source<'_>, header: Option<&Header>) {
-        let Self { rows, meanings, initial, is_sample, .. } = self;
-        if meanings.infers() {
-            *is_sample &= !values::release_labels(rows, &source.options.mapping);
-            meanings.infer(rows, |rows, _| missing::infer(rows));
-            rows.iter_mut().for_each(|row| apply::function(row, &source.options.mapping));
+    fn infer_layout(&mut self) {
+        let options = self.source.options;
+        if self.meanings.infers() {
+            let has_labels = values::release_labels(&mut self.rows, &options.mapping);
+            self.sampling.require(|| !has_labels);
+            self.infer(missing::infer);
+            for row in &mut self.rows {
+                apply::function(row, &options.mapping);
+            }
         }
-        if source.options.types.is_empty() {
-            meanings.infer(rows, values::arguments_in_value);
-            meanings.infer(rows, values::rest_of_result);
-            meanings.infer(rows, |rows, known| values::status_in_result(rows, known, initial));
+        if options.types.is_empty() {
+            self.infer_with(values::arguments_in_value);
+            self.infer_with(values::rest_of_result);
+            self.meanings.infer(&mut self.rows, |rows, known| values::status_in_result(rows, known, &self.initial));
         }
 
-        frames::restore(rows, source, header, initial).into_iter().for_each(|floats| meanings.list(floats));
-        self.warnings.extend(clients::set_aside(rows));
+        let floats = frames::restore(&mut self.rows, self.source, self.header, &self.initial);
+        self.list(floats);
+        self.findings.warnings.extend(clients::set_aside(&mut self.rows));
     }
 
     /// Pairs the events. A rule for a response may test the function of its invocation, and yet only rules may say what a response is.
@@ -101,8 +107,8 @@ impl Interpretation {
         &mut self,
         given: &'m Mapping,
         recorded: &[Recorded<'m>],
-        source: &Source<'_>,
     ) -> Result<Vec<Op>, FormatError> {
+        let source = self.source;
         // Only rules and lanes need the pairs.
         if given.rules.is_empty() && !given.overlap {
             return Ok(Vec::new());
@@ -137,15 +143,16 @@ impl Interpretation {
         Ok(ops)
     }
 
-    fn reshape(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
+    fn reshape(&mut self) -> Result<(), FormatError> {
+        let source = self.source;
         self.dropped = reshape::dropped(&mut self.rows);
-        self.notes.extend(reshape::note_on_dropped(self.dropped.iter().map(|row| row.weight).sum()));
+        self.findings.notes.extend(reshape::note_on_dropped(self.dropped.iter().map(|row| row.weight).sum()));
         if let Some(part) = &source.options.part {
             reshape::keep_part(&mut self.rows, part.spec.as_deref());
         }
         if self.rows.iter_mut().map(reshape::instant).filter(|&is_one| is_one).count() > 0 {
-            self.notes.push(reshape::INSTANTS.into());
+            self.findings.notes.push(reshape::INSTANTS.into());
         }
-        reshape::batches(&mut self.rows, source.name, &mut self.notes)
+        reshape::batches(&mut self.rows, source.name, &mut self.findings.notes)
     }
 }

@@ -80,7 +80,7 @@ pub(super) fn of(
     for (record, records) in examples {
         let read_as = match (fates[record], error) {
             (_, Some(error)) if refused == Some(record) => error.clone().into(),
-            (Some(fate), _) => fate.read(done.kind.as_deref(), read),
+            (Some(fate), _) => fate.read(done.findings.kind.as_deref(), read),
             (None, _) => ReadAs::Elsewhere,
         };
 
