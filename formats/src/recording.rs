@@ -53,7 +53,15 @@ impl From<Recording> for Parsed {
 
 impl Parsed {
     pub(crate) fn new(name: String, format: Format, history: Result<History, FormatError>) -> Self {
-        Self { name, format, history, notes: Notes::default(), warnings: Vec::new(), needs: None, is_by_line: false }
+        Self {
+            name,
+            format,
+            history,
+            notes: Notes::default(),
+            warnings: Vec::new(),
+            needs: None,
+            is_by_line: false,
+        }
     }
 
     pub(crate) fn warn(&mut self, text: impl Into<Message>) {

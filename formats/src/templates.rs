@@ -72,21 +72,42 @@ pub(crate) struct Entered<'a> {
 
 impl<T: Default> Templates<T> {
     pub(crate) fn new(purpose: Purpose) -> Self {
-        Self { fields: Fields::new(purpose), layouts: Layouts::default(), numbers: FxHashMap::default(), entries: Vec::new() }
+        Self {
+            fields: Fields::new(purpose),
+            layouts: Layouts::default(),
+            numbers: FxHashMap::default(),
+            entries: Vec::new(),
+        }
     }
 
     /// Looks up the line at the start of `bytes`, and finds its data.
     #[inline(always)]
-    pub(crate) fn find_line<'a>(&self, bytes: &'a [u8], data: &mut [Token<'a>; MOST_DATA]) -> Option<Recognised<'_, T>> {
+    pub(crate) fn find_line<'a>(
+        &self,
+        bytes: &'a [u8],
+        data: &mut [Token<'a>; MOST_DATA],
+    ) -> Option<Recognised<'_, T>> {
         let found = self.layouts.read(bytes, &self.fields, data)?;
-        Some(Recognised { entry: &self.entries[found.template as usize], count: found.count, bytes: found.bytes })
+        Some(Recognised {
+            entry: &self.entries[found.template as usize],
+            count: found.count,
+            bytes: found.bytes,
+        })
     }
 
     /// The same for the row of a data frame.
     #[inline]
-    pub(crate) fn find_row<'a>(&self, cells: &[Cell<'a>], data: &mut [Token<'a>; MOST_DATA]) -> Option<Recognised<'_, T>> {
+    pub(crate) fn find_row<'a>(
+        &self,
+        cells: &[Cell<'a>],
+        data: &mut [Token<'a>; MOST_DATA],
+    ) -> Option<Recognised<'_, T>> {
         let found = self.layouts.read_cells(cells, &self.fields, data)?;
-        Some(Recognised { entry: &self.entries[found.template as usize], count: found.count, bytes: found.bytes })
+        Some(Recognised {
+            entry: &self.entries[found.template as usize],
+            count: found.count,
+            bytes: found.bytes,
+        })
     }
 
     /// Looks up any record. `key` gets its data.

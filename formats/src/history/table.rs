@@ -326,7 +326,8 @@ pub(crate) fn scan(
             let is_telling = columns.cells(&texts, &mut cells).map_err(|at| {
                 surplus(source.name, Position { line, column: at as u64 + 1 }, &text[at..], columns.all.len())
             })?;
-            let record = RawRecord::new(line, input.offset(), text, &cells).written_as(Syntax::Row { separator });
+            let record =
+                RawRecord::new(line, input.offset(), text, &cells).written_as(Syntax::Row { separator });
             numbers.add(&record, source)?;
 
             let names = columns.all.iter().map(|column| &*column.name);
@@ -366,7 +367,9 @@ impl Columns {
     fn new<'n>(names: impl Iterator<Item = &'n str>, source: &Source<'_>) -> Self {
         let names = Vec::from_iter(names.map(str::to_owned));
         let telling = telling_columns(&names, &source.options.mapping);
-        Self { all: names.into_iter().map(|name| Column { is_telling: telling.contains(&name), name }).collect() }
+        Self {
+            all: names.into_iter().map(|name| Column { is_telling: telling.contains(&name), name }).collect(),
+        }
     }
 
     /// Makes sure that a column names the client, unless the records may show their clients in other ways.

@@ -77,6 +77,7 @@ pub(crate) use apply::{found_places, name_of_client, unmatched};
 pub(crate) use declared::{Declaration, OUTCOMES, describes_operation};
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::{is_known as is_function, likely_meaning};
+pub(crate) use interpretation::{Context, Findings, Interpretation};
 pub(crate) use mapper::FieldMapper;
 pub(crate) use missing::offer;
 pub(crate) use named::nearer;
@@ -88,7 +89,6 @@ pub(crate) use reshape::{INSTANTS, note_on_dropped};
 pub(crate) use retries::Retries;
 pub(crate) use sample::Sample;
 pub(crate) use start::begin;
-pub(crate) use interpretation::{Context, Findings, Interpretation};
 
 pub(crate) use times::{
     Converted, Resolutions, convert_alone, has_coarse_ends, has_distant_ends, has_several_units,
@@ -104,8 +104,8 @@ use crate::record::RawRecord;
 use crate::templates::{Key, Templates};
 use field::{Field, Layouts};
 use repeats::Class;
-pub(crate) use repeats::{Entry, hold_known_lines};
 use repeats::Repeats;
+pub(crate) use repeats::{Entry, hold_known_lines};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_history::history::Datum;

@@ -5,9 +5,7 @@ pub(crate) mod fields;
 pub(super) mod unused;
 pub(super) mod versions;
 
-pub(crate) use answers::{
-    finds_nothing, is_done, is_error, is_no, is_timeout, is_unexplained_status,
-};
+pub(crate) use answers::{finds_nothing, is_done, is_error, is_no, is_timeout, is_unexplained_status};
 pub(crate) use fields::{
     clock, is_of_removal, is_timestamp, is_word, may_be_key, says_done_by_name, says_found_by_name,
 };

@@ -29,7 +29,8 @@ impl Pattern {
         if regex.capture_names().flatten().next().is_none() {
             return Err(r"name a group for each field, as in (?<process>\d+)".into());
         }
-        let ascii = text.is_ascii().then(|| bytes::RegexBuilder::new(text).unicode(false).build().ok()).flatten();
+        let ascii =
+            text.is_ascii().then(|| bytes::RegexBuilder::new(text).unicode(false).build().ok()).flatten();
         Ok(Self(Arc::new(Compiled { regex, ascii, skeleton: OnceLock::new() })))
     }
 

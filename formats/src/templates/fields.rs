@@ -117,7 +117,8 @@ impl Fields {
 
         let number = self.all.len() as u8;
         let parent = Some(self.get(outer)).filter(|_| is_nested);
-        let path = parent.map_or_else(|| inner.name.into(), |parent| format!("{}.{}", parent.path, inner.name));
+        let path =
+            parent.map_or_else(|| inner.name.into(), |parent| format!("{}.{}", parent.path, inner.name));
         let description =
             Description::new(number, &path, parent.map(|parent| &parent.description), self.purpose, options);
 
@@ -155,12 +156,17 @@ pub(super) fn is_empty(collection: &str) -> bool {
 /// Whether a list has two items that are no collections, or a key and such a pair.
 fn is_pair(list: &str) -> bool {
     let mut scanner = Scanner::inside(list);
-    let has_scalar = |scanner: &mut Scanner<'_>| !matches!(scanner.peek(), Some(b'[' | b'{')) && scanner.token().is_ok();
+    let has_scalar =
+        |scanner: &mut Scanner<'_>| !matches!(scanner.peek(), Some(b'[' | b'{')) && scanner.token().is_ok();
     if !has_scalar(&mut scanner) || !scanner.take(b',') {
         return false;
     }
     if scanner.take(b'[') {
-        return has_scalar(&mut scanner) && scanner.take(b',') && has_scalar(&mut scanner) && scanner.take(b']') && scanner.take(b']');
+        return has_scalar(&mut scanner)
+            && scanner.take(b',')
+            && has_scalar(&mut scanner)
+            && scanner.take(b']')
+            && scanner.take(b']');
     }
     has_scalar(&mut scanner) && scanner.take(b']')
 }

@@ -81,7 +81,8 @@ impl Class {
             }
         }
         if compared != 0 {
-            let is_same = |&place: &u8| compared >> place & 1 == 1 && have_one_value(data[usize::from(place)], token);
+            let is_same =
+                |&place: &u8| compared >> place & 1 == 1 && have_one_value(data[usize::from(place)], token);
             class.same_as = (0..=compared.ilog2() as u8).find(is_same);
         }
         Some(class)
@@ -194,7 +195,9 @@ impl<'a> Key<'a> {
         }
 
         let mut compared = 0;
-        for &(place, _) in self.compared.iter().filter(|(_, group)| description.group.is_some_and(|own| own != *group)) {
+        for &(place, _) in
+            self.compared.iter().filter(|(_, group)| description.group.is_some_and(|own| own != *group))
+        {
             compared |= 1_u32.checked_shl(place as u32)?;
         }
         let token = description.spelled(token);

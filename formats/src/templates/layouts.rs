@@ -89,9 +89,15 @@ pub(super) struct Match {
 impl Layouts {
     /// Reads the line at the start of `bytes`.
     #[inline(always)]
-    pub(super) fn read<'a>(&self, bytes: &'a [u8], fields: &Fields, data: &mut [Token<'a>; MOST_DATA]) -> Option<Match> {
+    pub(super) fn read<'a>(
+        &self,
+        bytes: &'a [u8],
+        fields: &Fields,
+        data: &mut [Token<'a>; MOST_DATA],
+    ) -> Option<Match> {
         // The maps in a list are indented.
-        let start = if self.syntax == Syntax::EdnLine { bytes.iter().position(|&byte| byte != b' ')? } else { 0 };
+        let start =
+            if self.syntax == Syntax::EdnLine { bytes.iter().position(|&byte| byte != b' ')? } else { 0 };
         let mut at = start;
         let mut number = 0;
 
@@ -156,7 +162,12 @@ impl Layouts {
 
     /// Reads the row of a data frame.
     #[inline]
-    pub(super) fn read_cells<'a>(&self, cells: &[Cell<'a>], fields: &Fields, data: &mut [Token<'a>; MOST_DATA]) -> Option<Match> {
+    pub(super) fn read_cells<'a>(
+        &self,
+        cells: &[Cell<'a>],
+        fields: &Fields,
+        data: &mut [Token<'a>; MOST_DATA],
+    ) -> Option<Match> {
         if self.syntax != Syntax::Columns {
             return None;
         }
@@ -174,9 +185,13 @@ impl Layouts {
                 (Step::Skip, Some(_)) => true,
                 (Step::Data(expected), Some(found)) => {
                     token = expected.accept(found, fields, data);
-                    token.is_some_and(|token| expected.shortcut(token, fields, || is_usual_cell(token)).is_none())
+                    token.is_some_and(|token| {
+                        expected.shortcut(token, fields, || is_usual_cell(token)).is_none()
+                    })
                 }
-                (&Step::End(template), None) => return Some(Match { template, count: node.place.into(), bytes: 0..0 }),
+                (&Step::End(template), None) => {
+                    return Some(Match { template, count: node.place.into(), bytes: 0..0 });
+                }
                 _ => false,
             };
 
@@ -195,9 +210,17 @@ impl Layouts {
     }
 
     /// Adds the layout of a valid record, if its syntax has layouts.
-    pub(super) fn add(&mut self, record: &RawRecord<'_>, leaves: &[Leaf<'_>], fields: &Fields, template: u32) {
+    pub(super) fn add(
+        &mut self,
+        record: &RawRecord<'_>,
+        leaves: &[Leaf<'_>],
+        fields: &Fields,
+        template: u32,
+    ) {
         let Some(path) = path::nodes(record, leaves, fields, template) else { return };
-        if self.nodes.len() + path.len() > MOST_NODES || (!self.nodes.is_empty() && self.syntax != record.syntax) {
+        if self.nodes.len() + path.len() > MOST_NODES
+            || (!self.nodes.is_empty() && self.syntax != record.syntax)
+        {
             return;
         }
         self.syntax = record.syntax;
@@ -206,7 +229,9 @@ impl Layouts {
         let mut parent = None;
         for node in path {
             let alternatives = self.alternatives(first);
-            let is_same = |&&number: &&usize| self.nodes[number].text == node.text && self.nodes[number].then == node.then;
+            let is_same = |&&number: &&usize| {
+                self.nodes[number].text == node.text && self.nodes[number].then == node.then
+            };
             let number = match alternatives.iter().find(is_same) {
                 Some(&number) => number,
                 None if alternatives.len() == MOST_ALTERNATIVES => return,
@@ -253,7 +278,8 @@ impl Expected {
     fn accept<'a>(&self, token: Token<'a>, fields: &Fields, data: &[Token<'_>]) -> Option<Token<'a>> {
         let field = fields.get(self.field);
         let token = field.description.spelled(token);
-        let is_expected = field.entered(token).is_none() && Class::of(token, field, self.compared, data) == Some(self.class);
+        let is_expected = field.entered(token).is_none()
+            && Class::of(token, field, self.compared, data) == Some(self.class);
         is_expected.then_some(token)
     }
 
@@ -262,7 +288,10 @@ impl Expected {
     fn shortcut(&self, token: Token<'_>, fields: &Fields, is_usual: impl FnOnce() -> bool) -> Option<Step> {
         let description = &fields.get(self.field).description;
         let step = match token {
-            Token::Int(int) => description.least_plain_integer.filter(|&least| (least..i64::MAX).contains(&int)).map(Step::Integer),
+            Token::Int(int) => description
+                .least_plain_integer
+                .filter(|&least| (least..i64::MAX).contains(&int))
+                .map(Step::Integer),
             Token::Text(_) => description.has_plain_texts.then_some(Step::Text),
             _ => None,
         };

@@ -3,9 +3,7 @@
 use super::fields::Purpose;
 use crate::format::ReadOptions;
 use crate::identifiers::is_name;
-use crate::mapping::{
-    DURATION, ERROR, Mapping, Place, REQUEST, TXN, Test, is_below, is_within, last_part,
-};
+use crate::mapping::{DURATION, ERROR, Mapping, Place, REQUEST, TXN, Test, is_below, is_within, last_part};
 use crate::names::{self, Member};
 use crate::words::answers::may_be_error;
 use crate::words::fields::{Word, word};
@@ -105,7 +103,9 @@ impl Description {
         description.aliases = inherited_aliases(path, outer);
         match purpose {
             Purpose::Mapping { .. } => description.describe_for_mapping(number, path, outer, options),
-            Purpose::Inference | Purpose::Survey => description.describe_for_inference(path, outer, &options.mapping),
+            Purpose::Inference | Purpose::Survey => {
+                description.describe_for_inference(path, outer, &options.mapping)
+            }
         }
         description.find_plain_data();
         description
@@ -114,10 +114,12 @@ impl Description {
     fn describe_for_mapping(&mut self, number: u8, path: &str, outer: Option<&Self>, options: &ReadOptions) {
         let mapping = &options.mapping;
         let places = Vec::from_iter(mapping.places().filter(|place| self.is_at(place)));
-        let is_always_placed = mapping.fields.iter().any(|place| !place.is_combined && *place.paths[0] == *path);
+        let is_always_placed =
+            mapping.fields.iter().any(|place| !place.is_combined && *place.paths[0] == *path);
 
         // Without a place, a cell is what its name says, and an inner field is a part of its collection.
-        let by_name = outer.is_none().then(|| member_by_name(path, mapping)).flatten().filter(|_| !is_always_placed);
+        let by_name =
+            outer.is_none().then(|| member_by_name(path, mapping)).flatten().filter(|_| !is_always_placed);
         let unplaced = match outer {
             _ if is_always_placed => None,
             None => Some(by_name.map_or(Role::Unused, Role::of_member)),
@@ -189,7 +191,8 @@ impl Description {
 
     fn describe_collections(&mut self, path: &str, outer: Option<&Self>, options: &ReadOptions) {
         let mapping = &options.mapping;
-        let own_paths = self.aliases.iter().filter(|alias| outer.is_none_or(|outer| !outer.aliases.contains(alias)));
+        let own_paths =
+            self.aliases.iter().filter(|alias| outer.is_none_or(|outer| !outer.aliases.contains(alias)));
         let is_inside = |inner: &str| own_paths.clone().any(|alias| is_below(inner, alias));
         let has_paths_into = mapping.all_paths().chain(mapping.paths_of_rules()).any(is_inside);
 
@@ -217,7 +220,8 @@ impl Description {
         let has_columns = mapping.rules.iter().any(|rule| rule.then.columns.is_some());
 
         self.collections.enters_objects |= taken.iter().any(leads_on);
-        self.collections.enters_lists |= is_keyed || (taken.iter().any(leads_on) && taken.iter().any(has_index));
+        self.collections.enters_lists |=
+            is_keyed || (taken.iter().any(leads_on) && taken.iter().any(has_index));
         self.collections.enters_pairs = true;
         self.collections.are_data &= !has_columns && mapping.quoted_numbers != Some(true);
     }
@@ -281,9 +285,11 @@ impl Description {
         let is_placed_id = placed.is_some_and(|place| *place.role == *REQUEST);
 
         // A rule may also reach it through the standard name of its cell.
-        let is_tested = outer.is_some() && self.aliases.iter().any(|alias| alias != path && mapping.tests(alias));
+        let is_tested =
+            outer.is_some() && self.aliases.iter().any(|alias| alias != path && mapping.tests(alias));
         let is_taken_apart = mapping.all_paths().any(|own| is_below(own, path));
-        let is_word = is_tested || is_taken_apart || standard.into_iter().chain([path]).any(|name| mapping.tests(name));
+        let is_word =
+            is_tested || is_taken_apart || standard.into_iter().chain([path]).any(|name| mapping.tests(name));
         self.role = match (member, word(path)) {
             _ if is_word => Role::Word,
             _ if is_placed_id => Role::Name(Member::Id),
@@ -297,7 +303,8 @@ impl Description {
 
         let is_about = |tested: &str| tested == path || Some(tested) == standard;
         let mut conditions = mapping.rules.iter().flat_map(|rule| &rule.when);
-        let is_compared = conditions.any(|(tested, test)| is_about(tested) && !matches!(test, Test::Present(_)));
+        let is_compared =
+            conditions.any(|(tested, test)| is_about(tested) && !matches!(test, Test::Present(_)));
         let has_path = outer.is_some() || !path.contains('.');
         self.collections.enters_objects = has_path && !is_tested && !is_compared && !is_error(path, mapping);
         self.collections.enters_pairs = has_path && self.role == Role::Value(Member::Value);
@@ -312,8 +319,8 @@ impl Description {
 impl Role {
     fn of_member(member: Member) -> Self {
         use Member::{
-            Clock, CommitTs, End, Fence, Hint, Id, Index, Key, Lock, New, Old, Permits, Process, Replica, Result,
-            Start, StartTs, Time, Until, Value, Version,
+            Clock, CommitTs, End, Fence, Hint, Id, Index, Key, Lock, New, Old, Permits, Process, Replica,
+            Result, Start, StartTs, Time, Until, Value, Version,
         };
         match member {
             Process | Key | Lock | Id | Index | Replica | Hint => Self::Name(member),
@@ -339,7 +346,9 @@ impl Role {
     fn and(self, other: Self) -> Self {
         match (self, other) {
             (role, Self::Unused) | (Self::Unused, role) => role,
-            (Self::Name(_), Self::Name(_)) | (Self::Value(_), Self::Value(_) | Self::Name(_)) | (Self::Time, Self::Time | Self::Name(_)) => self,
+            (Self::Name(_), Self::Name(_))
+            | (Self::Value(_), Self::Value(_) | Self::Name(_))
+            | (Self::Time, Self::Time | Self::Name(_)) => self,
             (Self::Name(_), Self::Value(_) | Self::Time) => other,
             _ => Self::Word,
         }

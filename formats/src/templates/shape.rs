@@ -30,7 +30,8 @@ impl Shape {
             return found;
         }
 
-        let inner = |name: &dyn std::fmt::Display, value| Self::of_part(&format!("{path}.{name}"), value, find);
+        let inner =
+            |name: &dyn std::fmt::Display, value| Self::of_part(&format!("{path}.{name}"), value, find);
         let shape = match value {
             Datum::List(items) => Self::List((0..).zip(items).map(|(at, item)| inner(&at, item)).collect()),
             Datum::Map(fields) => {
@@ -70,8 +71,12 @@ impl Shape {
         match self {
             Self::Fixed(value) => Some(value.clone()),
             Self::Data(_) | Self::Unquoted(_) => self.token(data)?.datum().ok(),
-            Self::List(items) => items.iter().map(|item| item.datum(data)).collect::<Option<_>>().map(Datum::List),
-            Self::Client(parts) => parts.iter().map(|part| part.datum(data)).collect::<Option<_>>().map(name_of_client),
+            Self::List(items) => {
+                items.iter().map(|item| item.datum(data)).collect::<Option<_>>().map(Datum::List)
+            }
+            Self::Client(parts) => {
+                parts.iter().map(|part| part.datum(data)).collect::<Option<_>>().map(name_of_client)
+            }
             Self::Object(fields) => {
                 let field = |(name, shape): &(Box<str>, Self)| Some((name.clone(), shape.datum(data)?));
                 fields.iter().map(field).collect::<Option<_>>().map(Datum::Map)

@@ -53,7 +53,8 @@ impl Description {
         let above_listed = self.listed_integers.iter().map(|listed| listed.saturating_add(1)).max();
         self.least_plain_integer = self.parts.is_empty().then(|| least.max(above_listed.unwrap_or(0)));
 
-        let has_special_texts = self.is_tested || self.may_confirm || self.is_unquoted || self.role == Role::Time;
+        let has_special_texts =
+            self.is_tested || self.may_confirm || self.is_unquoted || self.role == Role::Time;
         self.has_plain_texts = is_for_mapping && !has_special_texts;
     }
 
@@ -72,7 +73,9 @@ impl Description {
             (Role::Value(_), Token::Int(0 | 1)) => None,
             // This is the end of a call that never returned.
             (Role::Time, Token::Int(i64::MAX)) => None,
-            (_, Token::Int(int)) if self.least_plain_integer.is_some_and(|least| int >= least) => Some(Sort::Integer),
+            (_, Token::Int(int)) if self.least_plain_integer.is_some_and(|least| int >= least) => {
+                Some(Sort::Integer)
+            }
             _ => self.sort_in_full(token),
         }
     }
@@ -106,7 +109,9 @@ impl Description {
             Token::Text(text) if !self.is_data(text) || self.listed_texts.contains(text) => None,
             // Python prints its collections so.
             Token::Text(text) if is_table && python::is_bracketed(text) => None,
-            Token::Text(text) if self.may_confirm && !has_digit(text) && says_done("", &Datum::text(text)) => {
+            Token::Text(text)
+                if self.may_confirm && !has_digit(text) && says_done("", &Datum::text(text)) =>
+            {
                 None
             }
             Token::Text(text) if self.is_unquoted && text.parse::<i64>().is_ok() => Some(Sort::QuotedInteger),
@@ -146,7 +151,9 @@ impl Role {
         match (self, token) {
             (Self::Time, _) => match (time(token)?, token) {
                 (Typed::Whole(whole), _) if !(0..i64::MAX).contains(&whole) => None,
-                (Typed::Date(_) | Typed::Local(_), _) => matches!(token, Token::Text(_)).then_some(Sort::Date),
+                (Typed::Date(_) | Typed::Local(_), _) => {
+                    matches!(token, Token::Text(_)).then_some(Sort::Date)
+                }
                 (Typed::Whole(_), Token::Int(_)) => Some(Sort::Integer),
                 (Typed::Whole(_), Token::Text(_)) => Some(Sort::QuotedInteger),
                 (Typed::Whole(_), _) => Some(Sort::WholeFloat),

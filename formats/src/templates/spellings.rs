@@ -50,7 +50,9 @@ impl<'a> Glance<'a> {
                 let usual = match first {
                     b'"' => self.quoted().map(Token::Text),
                     b'0'..=b'9' => self.decimal(syntax),
-                    _ => self.json_keyword().filter(|&token| token != Token::Null || syntax == Syntax::JsonLine),
+                    _ => self
+                        .json_keyword()
+                        .filter(|&token| token != Token::Null || syntax == Syntax::JsonLine),
                 };
                 if usual.is_some() || syntax != Syntax::JsonLine {
                     return usual;
@@ -80,8 +82,11 @@ impl<'a> Glance<'a> {
 
     /// A keyword of EDN.
     fn edn_keyword(&mut self) -> Option<Token<'a>> {
-        let rest = self.bytes[self.at..].strip_prefix(b":").filter(|rest| rest.first().is_some_and(u8::is_ascii_lowercase))?;
-        let length = rest.iter().position(|byte| !byte.is_ascii_alphanumeric() && !matches!(byte, b'-' | b'_'))?;
+        let rest = self.bytes[self.at..]
+            .strip_prefix(b":")
+            .filter(|rest| rest.first().is_some_and(u8::is_ascii_lowercase))?;
+        let length =
+            rest.iter().position(|byte| !byte.is_ascii_alphanumeric() && !matches!(byte, b'-' | b'_'))?;
         self.at += 1 + length;
         std::str::from_utf8(&rest[..length]).ok().map(Token::Text)
     }
@@ -141,5 +146,6 @@ impl<'a> Glance<'a> {
 }
 
 fn is_float(text: &str) -> bool {
-    matches!(text.as_bytes(), [b'0'..=b'9' | b'+' | b'-' | b'.', .., b'0'..=b'9']) && text.parse::<f64>().is_ok()
+    matches!(text.as_bytes(), [b'0'..=b'9' | b'+' | b'-' | b'.', .., b'0'..=b'9'])
+        && text.parse::<f64>().is_ok()
 }

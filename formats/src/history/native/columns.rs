@@ -111,7 +111,9 @@ impl Heading {
     /// Looks the names up.
     pub fn new<'n>(names: impl IntoIterator<Item = &'n str>) -> Self {
         let names: Vec<String> = names.into_iter().map(str::to_owned).collect();
-        let member = |name: &String| Field::from_name(name).or(Field::called(name)).filter(|&field| !is_of_header(field));
+        let member = |name: &String| {
+            Field::from_name(name).or(Field::called(name)).filter(|&field| !is_of_header(field))
+        };
         Self {
             members: names.iter().map(member).collect(),
             mapped: Vec::new(),
@@ -137,7 +139,8 @@ impl Heading {
 
     /// The columns whose names suggest no meaning.
     fn unknown(&self) -> impl Iterator<Item = &str> {
-        let others = (0..self.names.len()).filter(|&column| self.members[column].is_none() && !self.is_remark(column));
+        let others =
+            (0..self.names.len()).filter(|&column| self.members[column].is_none() && !self.is_remark(column));
         others.map(|column| &*self.names[column]).filter(|name| !ledger::may_matter(name))
     }
 }
@@ -278,7 +281,8 @@ impl<'s> Table<'s> {
     fn line(&mut self, heading: &mut Heading, number: u64, cells: &[Cell<'_>], null: Option<Field>) {
         let mut text = String::from("{");
         let mut starts = Vec::new();
-        let mut columns = Vec::from_iter((0..cells.len()).filter(|&column| cells[column].token() != Token::Absent));
+        let mut columns =
+            Vec::from_iter((0..cells.len()).filter(|&column| cells[column].token() != Token::Absent));
         columns.retain(|&column| !heading.is_remark(column));
         for column in columns {
             text.push_str(if text.len() > 1 { "," } else { "" });
@@ -353,7 +357,11 @@ impl<'s> Table<'s> {
             let error = error.kind(ErrorKind::Content).help(HELP);
 
             // If no column has a meaning, that is what is wrong with each row.
-            match self.draft.error_mut().filter(|first| first.line > 0 && heading.members.iter().all(Option::is_none)) {
+            match self
+                .draft
+                .error_mut()
+                .filter(|first| first.line > 0 && heading.members.iter().all(Option::is_none))
+            {
                 Some(first) => *first = error,
                 None => self.draft.reject(error),
             }

@@ -94,7 +94,12 @@ struct Members<'a> {
 
 impl Plain {
     /// `None` if the records of this model need the general path.
-    pub(super) fn new(draft: &Draft<'_>, model: &Record, shapes: &[Shape], data: &[Token<'_>]) -> Option<Self> {
+    pub(super) fn new(
+        draft: &Draft<'_>,
+        model: &Record,
+        shapes: &[Shape],
+        data: &[Token<'_>],
+    ) -> Option<Self> {
         let mut members = Members { standard: Vec::new(), data };
         let mut rest = Rest { has_findings: model.has_findings(), ..Rest::default() };
         for ((member, name, ..), shape) in model.fields().zip(shapes) {
@@ -113,11 +118,15 @@ impl Plain {
             None if draft.is_custom() => return None,
             None => plain.take_arguments(draft, &mut members, &mut rest)?,
         }
-        if !members.standard.is_empty() || model.is_left_out() || (plain.named.is_some() && !rest.unused.is_empty()) {
+        if !members.standard.is_empty()
+            || model.is_left_out()
+            || (plain.named.is_some() && !rest.unused.is_empty())
+        {
             return None;
         }
 
-        let says_no = (plain.outcome != Outcome::Ok && plain.step != Step::Call) || plain.answer == Some(false);
+        let says_no =
+            (plain.outcome != Outcome::Ok && plain.step != Step::Call) || plain.answer == Some(false);
         if says_no && !draft.has_records() {
             let word = status.and_then(|(_, _, shape)| word(shape)).unwrap_or_default();
             let has_standard_name = status.is_none_or(|(_, name, _)| name == Field::Outcome.name());
@@ -206,7 +215,8 @@ impl Plain {
         }
 
         // The general path accounts for these before the unknown fields.
-        let of_events = members.standard.extract_if(.., |member| matches!(member.0, Field::Time | Field::Index));
+        let of_events =
+            members.standard.extract_if(.., |member| matches!(member.0, Field::Time | Field::Index));
         rest.unused.splice(..0, of_events.map(|(_, name, shape)| (name.into(), shape.clone())));
         Some(())
     }
@@ -223,7 +233,12 @@ impl Plain {
         (!may_be_result && !may_be_cas).then_some(())
     }
 
-    fn take_arguments(&mut self, draft: &Draft<'_>, members: &mut Members<'_>, rest: &mut Rest) -> Option<()> {
+    fn take_arguments(
+        &mut self,
+        draft: &Draft<'_>,
+        members: &mut Members<'_>,
+        rest: &mut Rest,
+    ) -> Option<()> {
         use Function::{Append, Cas, Enqueue, Inc, Insert, Push, Put, Write};
 
         self.value = members.take(Field::Value).cloned();
@@ -248,7 +263,9 @@ impl Plain {
         let is_clear = match self.step {
             Step::Call => self.function == Cas || reads == (self.value.is_none() || is_null),
             Step::Answer if reads && self.outcome == Outcome::Ok && self.value.is_none() => false,
-            Step::Answer | Step::Whole => !(reads && is_null && draft.source.options.nil_read == Some(NilRead::Any)),
+            Step::Answer | Step::Whole => {
+                !(reads && is_null && draft.source.options.nil_read == Some(NilRead::Any))
+            }
         };
         (has_arguments && is_clear).then_some(())
     }
@@ -259,7 +276,9 @@ impl Plain {
         let [old, new] = match (old, self.value.take()) {
             (Some(old), None) => [old, members.take(Field::New)?.clone()],
             (None, Some(Shape::List(pair))) => pair.try_into().ok()?,
-            (None, Some(Shape::Fixed(Datum::List(pair)))) => <[Datum; 2]>::try_from(pair).ok()?.map(Shape::Fixed),
+            (None, Some(Shape::Fixed(Datum::List(pair)))) => {
+                <[Datum; 2]>::try_from(pair).ok()?.map(Shape::Fixed)
+            }
             _ => return None,
         };
         self.value = Some(old);
@@ -277,7 +296,9 @@ impl Plain {
                     self.value = Some(result.clone());
                     rest.has_result = true;
                 }
-                (Write | Put | Enqueue | Push, Outcome::Ok, _, Shape::Fixed(Datum::Null)) => rest.has_null_result = true,
+                (Write | Put | Enqueue | Push, Outcome::Ok, _, Shape::Fixed(Datum::Null)) => {
+                    rest.has_null_result = true
+                }
                 _ => return None,
             }
         }
@@ -322,7 +343,8 @@ impl<'a> Members<'a> {
 
     /// Whether the general path would find a field under another name than the standard one.
     fn has_own_names(&self, is_of_record: bool) -> bool {
-        let counts = |field| !is_of_record || !matches!(field, Field::Process | Field::F | Field::Start | Field::End);
+        let counts =
+            |field| !is_of_record || !matches!(field, Field::Process | Field::F | Field::Start | Field::End);
         self.standard.iter().any(|&(field, name, _)| name != field.name() && counts(field))
     }
 }

@@ -69,7 +69,8 @@ impl Template {
         let probe = Probe::new(&scanned, leaves)?;
         let example = standardize(draft, scanned.clone(), called)?;
         let mut model = standardize(draft, probe.record.clone(), called)?;
-        let mut shapes = Vec::from_iter(model.fields().map(|(member, _, value, _)| probe.shape(member, value)));
+        let mut shapes =
+            Vec::from_iter(model.fields().map(|(member, _, value, _)| probe.shape(member, value)));
         if !predicts(&model, &shapes, &data, &example) || !is_uniform(draft, &model, leaves) {
             return None;
         }
@@ -86,7 +87,8 @@ impl Template {
         let interval = if is_converted { Some(Interval::of(draft, &mut model, &mut shapes)?) } else { None };
 
         let present = raw.cells.iter().filter(|cell| cell.value != Token::Absent);
-        let cells = model.fields().map(|(_, _, _, at)| present.clone().position(|cell| cell.at == at)).collect();
+        let cells =
+            model.fields().map(|(_, _, _, at)| present.clone().position(|cell| cell.at == at)).collect();
         let template = Self {
             cells,
             interval,
@@ -104,7 +106,8 @@ impl Template {
     #[inline(always)]
     pub(super) fn may_have_cause(&self, data: &[Token<'_>]) -> bool {
         let is_nothing = |&place: &usize| data[place].datum().is_ok_and(|value| finds_nothing(&value));
-        self.strings_beside_no.iter().any(is_nothing) || self.suspicion.is_some_and(|stated| self.has_error(data, stated))
+        self.strings_beside_no.iter().any(is_nothing)
+            || self.suspicion.is_some_and(|stated| self.has_error(data, stated))
     }
 
     fn has_error(&self, data: &[Token<'_>], stated: Stated) -> bool {
@@ -137,7 +140,8 @@ fn standardize(draft: &Draft<'_>, mut record: Record, called: &mut Called) -> Op
         // The record itself has already asked for a second reading, if it needs one.
         let unheard = AtomicBool::new(false);
         let source = Source { mode: Mode::First(&unheard), ..draft.source };
-        let mut standard = Alone { source: &source, spec: draft.spec() }.standardize(record, &mut Vec::new()).ok()?;
+        let mut standard =
+            Alone { source: &source, spec: draft.spec() }.standardize(record, &mut Vec::new()).ok()?;
         return standard.pop().filter(|record| !record.is_of_batch());
     }
 
@@ -154,7 +158,8 @@ fn standardize(draft: &Draft<'_>, mut record: Record, called: &mut Called) -> Op
 /// Whether the standard form of the probe, filled with the data of a record, is the standard form of that record. It is not if the
 /// mapping computes a value, or if a marker has taken another way than the data.
 fn predicts(model: &Record, shapes: &[Shape], data: &[Token<'_>], example: &Record) -> bool {
-    let predicted = model.fields().zip(shapes).map(|((member, name, ..), shape)| (member, name, shape.datum(data)));
+    let predicted =
+        model.fields().zip(shapes).map(|((member, name, ..), shape)| (member, name, shape.datum(data)));
     let found = example.fields().map(|(member, name, value, _)| (member, name, Some(value.clone())));
     model.has_findings_of(example) && (model.is_left_out() && model.event().is_none() || predicted.eq(found))
 }
@@ -162,7 +167,9 @@ fn predicts(model: &Record, shapes: &[Shape], data: &[Token<'_>], example: &Reco
 fn has_same_meaning(one: &Record, other: &Record) -> bool {
     let words = |record: &Record| {
         let is_word = |member| matches!(member, Some(Field::F | Field::Type | Field::Outcome | Field::Ok));
-        Vec::from_iter(record.fields().map(|(member, _, value, _)| (member, is_word(member).then(|| value.clone()))))
+        Vec::from_iter(
+            record.fields().map(|(member, _, value, _)| (member, is_word(member).then(|| value.clone()))),
+        )
     };
     one.is_left_out() == other.is_left_out() && one.has_rules_of(other) && words(one) == words(other)
 }
@@ -176,7 +183,12 @@ fn strings_beside_no(model: &Record, leaves: &[Leaf<'_>]) -> Vec<usize> {
     }
 
     let data = leaves.iter().filter(|leaf| leaf.class.is_some()).enumerate();
-    let strings = data.filter(|(_, leaf)| matches!((leaf.role, leaf.class.map(|class| class.sort)), (Role::Value(_), Some(Sort::Text | Sort::Escaped))));
+    let strings = data.filter(|(_, leaf)| {
+        matches!(
+            (leaf.role, leaf.class.map(|class| class.sort)),
+            (Role::Value(_), Some(Sort::Text | Sort::Escaped))
+        )
+    });
     strings.map(|(place, _)| place).collect()
 }
 
@@ -186,14 +198,16 @@ fn is_uniform(draft: &Draft<'_>, model: &Record, leaves: &[Leaf<'_>]) -> bool {
         return true;
     }
     let values = || leaves.iter().filter(|leaf| matches!(leaf.role, Role::Value(_)));
-    let has = |sorts: &[Sort]| values().any(|leaf| leaf.class.is_some_and(|class| sorts.contains(&class.sort)));
+    let has =
+        |sorts: &[Sort]| values().any(|leaf| leaf.class.is_some_and(|class| sorts.contains(&class.sort)));
     let has_collection = has(&[Sort::FlatList, Sort::NestedList, Sort::Object]);
     let function = model.verb().map(Verb::function);
 
     // Only its items show whether a list is the steps of a transaction.
     let may_be_steps = has(&[Sort::NestedList]) && function.is_some_and(|function| function != Function::Txn);
     // The reader looks into a result that stands beside an error, or that is a previous value.
-    let is_searched = has_collection && (model.error().is_some() || model.failure().is_some() || model.has_previous());
+    let is_searched =
+        has_collection && (model.error().is_some() || model.failure().is_some() || model.has_previous());
     // A key may stand both in a pair and in a field of its own.
     let has_two_keys = draft.source.options.keyed == Some(true)
         && leaves.iter().any(|leaf| matches!(leaf.role, Role::Name(Field::Key | Field::Lock)));

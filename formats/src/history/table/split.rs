@@ -60,8 +60,11 @@ impl<'f> Splitter<'f> {
         let mut cells = 0;
         loop {
             let is_over = read == input.bytes().len() && !input.more()?;
-            let (result, more_read, more_written, more_cells) =
-                self.reader.read_record(&input.bytes()[read..], &mut self.unquoted[written..], &mut self.ends[cells..]);
+            let (result, more_read, more_written, more_cells) = self.reader.read_record(
+                &input.bytes()[read..],
+                &mut self.unquoted[written..],
+                &mut self.ends[cells..],
+            );
             read += more_read;
             written += more_written;
             cells += more_cells;
@@ -72,7 +75,10 @@ impl<'f> Splitter<'f> {
                 ReadRecordResult::OutputEndsFull => self.ends.resize(2 * cells, 0),
                 ReadRecordResult::Record | ReadRecordResult::End => {
                     let row = &input.bytes()[..read];
-                    let length = row.iter().rposition(|byte| !matches!(byte, b'\r' | b'\n')).map_or(0, |last| last + 1);
+                    let length = row
+                        .iter()
+                        .rposition(|byte| !matches!(byte, b'\r' | b'\n'))
+                        .map_or(0, |last| last + 1);
                     if is_over && memchr_iter(b'"', row).count() % 2 == 1 && row[..length].contains(&b'\n') {
                         return Err(self.unfinished(input.place().line));
                     }
@@ -114,7 +120,8 @@ impl<'f> Splitter<'f> {
 
         let mut start = 0;
         for &end in &self.ends[..count] {
-            cells.push(Text { text: std::str::from_utf8(&self.unquoted[start..end]).unwrap_or_default(), at });
+            cells
+                .push(Text { text: std::str::from_utf8(&self.unquoted[start..end]).unwrap_or_default(), at });
             at += width(&bytes[at..], self.separator);
             start = end;
         }

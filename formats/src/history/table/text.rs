@@ -106,10 +106,13 @@ impl<'m> LineMatcher<'m> {
         let ascii = self.pattern.for_ascii().zip(self.ascii_locations.as_mut()).filter(|_| line.is_ascii());
         let (whole, location): (_, &dyn Fn(usize) -> Option<(usize, usize)>) = match ascii {
             Some((regex, locations)) => {
-                (regex.captures_read(locations, line.as_bytes()).map(|all| all.range()), &|group| locations.get(group))
+                (regex.captures_read(locations, line.as_bytes()).map(|all| all.range()), &|group| {
+                    locations.get(group)
+                })
             }
             None => {
-                let whole = self.pattern.regex().captures_read(&mut self.locations, line).map(|all| all.range());
+                let whole =
+                    self.pattern.regex().captures_read(&mut self.locations, line).map(|all| all.range());
                 (whole, &|group| self.locations.get(group))
             }
         };
@@ -117,7 +120,11 @@ impl<'m> LineMatcher<'m> {
 
         self.whole = whole;
         self.captures.clear();
-        self.captures.extend(self.groups.iter().filter_map(|&(group, name)| location(group).map(|(start, end)| (name, start..end))));
+        self.captures.extend(
+            self.groups
+                .iter()
+                .filter_map(|&(group, name)| location(group).map(|(start, end)| (name, start..end))),
+        );
         let is_match = self.captures().any(|(_, place)| !line[place].trim().is_empty());
         self.has_matched |= is_match;
         is_match
@@ -131,7 +138,8 @@ impl<'m> LineMatcher<'m> {
     where
         'm: 'l,
     {
-        let all = self.captures().map(|(name, place)| Cell { name, at: place.start, value: typed(&line[place]) });
+        let all =
+            self.captures().map(|(name, place)| Cell { name, at: place.start, value: typed(&line[place]) });
         cells.extend(all.filter(|cell| !matches!(cell.value, Token::Absent)));
     }
 

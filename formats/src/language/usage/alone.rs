@@ -18,7 +18,11 @@ impl Alone<'_> {
     ///
     /// # Errors
     /// If the record needs others to be understood, or values are to be pairs and its value is none.
-    pub(crate) fn standardize(self, mut row: Record, notes: &mut Vec<String>) -> Result<Vec<Record>, FormatError> {
+    pub(crate) fn standardize(
+        self,
+        mut row: Record,
+        notes: &mut Vec<String>,
+    ) -> Result<Vec<Record>, FormatError> {
         let mapping = &self.source.options.mapping;
         let can_read_again = matches!(self.source.mode, Mode::First(_));
         if mapping.relates_records() || (mapping.needs_all_records() && !can_read_again) {
@@ -47,7 +51,8 @@ impl Alone<'_> {
         let mapping = &self.source.options.mapping;
         let mut recorded = apply::Recorded::of(row, mapping);
         apply::names(row, mapping, &mut recorded);
-        if entries::idle_paths(std::slice::from_ref(row), std::slice::from_ref(&recorded), mapping).is_some() {
+        if entries::idle_paths(std::slice::from_ref(row), std::slice::from_ref(&recorded), mapping).is_some()
+        {
             self.source.ask_for_all_records();
         }
         keys::split_for_rules(row, self.source, |row| apply::rules(row, mapping, recorded))?;
@@ -73,7 +78,10 @@ impl Alone<'_> {
         if mapping.is_complete && !is_named && errors::has_only_error(row, mapping) {
             errors::forget_outcome(row);
         }
-        if entries::may_be_idle(row, source, spec) || swaps::is_doubtful(row) || errors::has_open_status(row, mapping) {
+        if entries::may_be_idle(row, source, spec)
+            || swaps::is_doubtful(row)
+            || errors::has_open_status(row, mapping)
+        {
             source.ask_for_all_records();
         }
 
@@ -89,7 +97,8 @@ impl Alone<'_> {
         if is_named || spec == Some(SpecKind::Custom.name()) {
             return Ok(());
         }
-        let is_standard = row.called.is_some() || row.verb().is_none_or(|verb| Some(verb.name()) == row.function());
+        let is_standard =
+            row.called.is_some() || row.verb().is_none_or(|verb| Some(verb.name()) == row.function());
         if results::settle_alone(row, spec) && (is_standard || !mapping.is_complete) {
             return Ok(());
         }

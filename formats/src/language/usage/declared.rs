@@ -129,7 +129,11 @@ fn release_statuses(rows: &mut [Record]) {
 
 /// Whether a row of a table says so much of who, where, what and when that it is an operation, even if it lacks its function.
 /// A row of units or of sums says less.
-pub(crate) fn describes_operation<'n>(cells: &[Cell<'_>], columns: impl Iterator<Item = &'n str>, given: &Mapping) -> bool {
+pub(crate) fn describes_operation<'n>(
+    cells: &[Cell<'_>],
+    columns: impl Iterator<Item = &'n str>,
+    given: &Mapping,
+) -> bool {
     use Member::{End, Key, Lock, Process, Result, Start, Time, Value};
     const PARTS: [&[Member]; 4] = [&[Process], &[Key, Lock], &[Value, Result], &[Start, End, Time]];
 

@@ -53,14 +53,14 @@ impl Probe {
             && name.contains('/')
             && !self.markers.contains(value)
         {
-            let part = |part: &str| self.shape(None, &crate::json::datum(part).unwrap_or_else(|_| Datum::text(part)));
+            let part = |part: &str| {
+                self.shape(None, &crate::json::datum(part).unwrap_or_else(|_| Datum::text(part)))
+            };
             return Shape::Client(name.split('/').map(part).collect());
         }
 
         Shape::of(value, &|_, part| {
-            let is_unquoted = |marker: &Datum| {
-                matches!((marker, part), (Datum::Text(text), Datum::Int(int)) if text.parse() == Ok(*int))
-            };
+            let is_unquoted = |marker: &Datum| matches!((marker, part), (Datum::Text(text), Datum::Int(int)) if text.parse() == Ok(*int));
             let as_it_was = self.markers.iter().position(|marker| marker == part).map(Shape::Data);
             as_it_was.or_else(|| self.markers.iter().position(is_unquoted).map(Shape::Unquoted))
         })

@@ -132,7 +132,8 @@ impl Hole {
             Token::Raw(raw) => (Kind::Raw, raw.into()),
             _ => return None,
         };
-        let span = if row.text.is_empty() { 0..0 } else { find(&row.text, &spelling, leaf.at, from.max(outer.at))? };
+        let span =
+            if row.text.is_empty() { 0..0 } else { find(&row.text, &spelling, leaf.at, from.max(outer.at))? };
         Some(Self { role: leaf.role, kind, cell: leaf.cell, is_nested: leaf.is_nested, span, said })
     }
 
@@ -155,7 +156,9 @@ fn find(text: &str, value: &str, at: usize, from: usize) -> Option<Range<usize>>
     let is_inside_word = |beside: Option<char>| beside.is_some_and(char::is_alphanumeric);
     let is_there = |&start: &usize| {
         let rest = text.get(start..).and_then(|rest| rest.strip_prefix(value)).filter(|_| start >= from);
-        rest.is_some_and(|rest| !is_inside_word(rest.chars().next()) && !is_inside_word(text[..start].chars().next_back()))
+        rest.is_some_and(|rest| {
+            !is_inside_word(rest.chars().next()) && !is_inside_word(text[..start].chars().next_back())
+        })
     };
     let start = [at, at + 1].into_iter().chain(from..text.len()).find(is_there)?;
     Some(start..start + value.len())
@@ -180,7 +183,8 @@ impl Usage {
     pub(crate) fn hold(&mut self, raw: &RawRecord<'_>, options: &ReadOptions) -> Result<(), Fault> {
         // A line comes here only if its layout is new, or if it can have none.
         self.unrecognised += u32::from(raw.syntax != Syntax::Other && raw.syntax != Syntax::Columns);
-        let may_add_layout = self.unrecognised > 0 && (self.unrecognised < PATIENCE || self.unrecognised.is_multiple_of(SELDOM));
+        let may_add_layout = self.unrecognised > 0
+            && (self.unrecognised < PATIENCE || self.unrecognised.is_multiple_of(SELDOM));
         if !may_add_layout && self.hold_repeat(raw).is_some() {
             return Ok(());
         }

@@ -96,13 +96,15 @@ impl Sample {
     ) -> Option<Self> {
         // The times of events are not converted here.
         let has_events = rows.iter().any(|row| row.get(Member::Type).is_some());
-        if rows.len() != repeats.models.len() || (has_events && !(repeats.is_paired && intervals.is_empty())) {
+        if rows.len() != repeats.models.len() || (has_events && !(repeats.is_paired && intervals.is_empty()))
+        {
             return None;
         }
 
         let shapes = rows.iter().zip(&repeats.models).map(|(row, model)| match model.repeats {
             0 => Some(Vec::new()),
-            _ => StandardModel { row, holes: &model.holes, is_converted: !intervals.is_empty(), mapping }.shapes(),
+            _ => StandardModel { row, holes: &model.holes, is_converted: !intervals.is_empty(), mapping }
+                .shapes(),
         });
         let shapes = shapes.collect::<Option<_>>()?;
         Some(Self { repeats, intervals, shapes })
@@ -123,7 +125,9 @@ impl Sample {
     pub(crate) fn data<'a>(&'a self, at: usize, data: &mut Vec<Token<'a>>) {
         let entry = &self.entries()[at];
         data.clear();
-        data.extend((0..self.repeats.models[entry.row()].holes.len()).map(|hole| self.repeats.token(entry, hole)));
+        data.extend(
+            (0..self.repeats.models[entry.row()].holes.len()).map(|hole| self.repeats.token(entry, hole)),
+        );
         if let Some(interval) = self.intervals.get(at) {
             data.extend([Token::Int(interval.start), Token::Int(interval.end)]);
         }
@@ -172,7 +176,10 @@ fn fits_options(source: &Source<'_>) -> bool {
 fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
     let fields = rows.iter().flat_map(|row| &row.fields);
     let mut names: FxHashSet<&str> = fields.map(|said| &*said.name).collect();
-    names.retain(|name| !mapping.ignores(name) || mapping.places().any(|place| place.paths.iter().any(|path| is_within(path, name))));
+    names.retain(|name| {
+        !mapping.ignores(name)
+            || mapping.places().any(|place| place.paths.iter().any(|path| is_within(path, name)))
+    });
     // A nested field gets the name of its role.
     names.extend(
         mapping
@@ -180,9 +187,11 @@ fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
             .filter(|place| place.paths.iter().any(|path| path.contains('.')))
             .map(|place| &*place.role),
     );
-    let is_key = |said: &Field| mapping.member_of(&said.name) == Some(Member::Key) && !mapping.ignores(&said.name);
+    let is_key =
+        |said: &Field| mapping.member_of(&said.name) == Some(Member::Key) && !mapping.ignores(&said.name);
     let has_keys = rows.iter().any(|row| {
-        row.fields.iter().any(|said| mapping.member_of(&said.name) == Some(Member::F)) && row.fields.iter().any(is_key)
+        row.fields.iter().any(|said| mapping.member_of(&said.name) == Some(Member::F))
+            && row.fields.iter().any(is_key)
     });
 
     names.into_iter().all(|name| match mapping.member_of(name) {
@@ -269,7 +278,9 @@ struct StandardModel<'a> {
 impl StandardModel<'_> {
     /// The shapes of its fields. `None` unless each hole is unchanged, or was dropped whatever it held.
     fn shapes(&self) -> Option<Vec<Shape>> {
-        let shape = |field: &Field| Shape::of(&field.value, &|path, part| self.find(field, path, part).map(Shape::Data));
+        let shape = |field: &Field| {
+            Shape::of(&field.value, &|path, part| self.find(field, path, part).map(Shape::Data))
+        };
         let shapes = Vec::from_iter(self.row.fields.iter().map(shape));
 
         let found = Vec::from_iter(shapes.iter().flat_map(Shape::places));
@@ -287,15 +298,20 @@ impl StandardModel<'_> {
             (Some(Member::End), "", Datum::Int(_)) if self.is_converted => Some(self.holes.len() + 1),
             (Some(member @ (Member::Key | Member::Value)), ..) if self.mapping.keyed == Some(true) => {
                 let item = format!(".{}{path}", u8::from(member == Member::Value));
-                let is_pair = |name: &str| self.mapping.member_of(name) == Some(Member::Value) && last_part(name) != "1";
+                let is_pair = |name: &str| {
+                    self.mapping.member_of(name) == Some(Member::Value) && last_part(name) != "1"
+                };
                 with(&|hole| hole.said.name.strip_suffix(&item).is_some_and(is_pair))
             }
             (_, "", _) => with(&|hole| has_become(hole, field)),
             (None | Some(Member::Value), ..) => {
                 let full = format!("{}{path}", &*field.name);
                 // The fields of a variant keep only their own names.
-                let is_of_variant = |name: &str| name.strip_suffix(&full).is_some_and(|outer| outer.ends_with('.'));
-                with(&|hole| *hole.said.name == full || (field.member.is_some() && is_of_variant(&hole.said.name)))
+                let is_of_variant =
+                    |name: &str| name.strip_suffix(&full).is_some_and(|outer| outer.ends_with('.'));
+                with(&|hole| {
+                    *hole.said.name == full || (field.member.is_some() && is_of_variant(&hole.said.name))
+                })
             }
             // A name of several fields has lost their paths, so only its values show which is which.
             (Some(member), ..) => {
@@ -309,12 +325,17 @@ impl StandardModel<'_> {
         let Self { row, mapping, .. } = self;
         let name = &hole.said.name;
         let rest = row.fields.iter().position(|field| field.name == *name);
-        let mut places = mapping.places().filter(|place| place.paths.iter().any(|path| is_within(name, path)));
+        let mut places =
+            mapping.places().filter(|place| place.paths.iter().any(|path| is_within(name, path)));
 
         match (places.next(), hole.role) {
             (Some(place), _) if *place.role == *REQUEST => rest.is_none(),
-            (None, _) if hole.is_nested => rest.is_none() && mapping.ignore.iter().any(|path| is_within(name, path)),
-            (_, Role::Time) if self.is_converted => rest.is_none_or(|at| matches!(shapes[at], Shape::Data(_))),
+            (None, _) if hole.is_nested => {
+                rest.is_none() && mapping.ignore.iter().any(|path| is_within(name, path))
+            }
+            (_, Role::Time) if self.is_converted => {
+                rest.is_none_or(|at| matches!(shapes[at], Shape::Data(_)))
+            }
             _ if hole.is_nested => false,
             (_, Role::Value(Member::Value | Member::Result)) => {
                 matches!(row.meaning, Some(Meaning::None | Meaning::Ignored))
@@ -331,7 +352,8 @@ impl StandardModel<'_> {
 fn has_become(hole: &Hole, field: &Field) -> bool {
     use Member::{End, Start, StartTs, Time};
     // The fields of a variant keep only their own names.
-    let is_named = field.name == hole.said.name || (hole.is_nested && *field.name == *last_part(&hole.said.name));
+    let is_named =
+        field.name == hole.said.name || (hole.is_nested && *field.name == *last_part(&hole.said.name));
 
     match hole.role {
         Role::Value(Member::Result) if field.member == Some(Member::Value) => true,

@@ -72,7 +72,8 @@ impl<'a> Steps<'a> {
         self.apply_given()?;
 
         let own_types = named::own_types(&self.rows, source.options, self.spec);
-        let arguments = named::claim_members(&mut self.rows, &own_types).map_err(|error| self.in_file(error))?;
+        let arguments =
+            named::claim_members(&mut self.rows, &own_types).map_err(|error| self.in_file(error))?;
         let has_built_in_type = own_types.is_empty() && !source.options.takes_any_call();
 
         declared::enforce(&mut self.rows, source)?;
@@ -118,7 +119,10 @@ impl<'a> Steps<'a> {
     }
 
     /// The same for a step that needs the mapping so far.
-    fn infer_with<A: IntoIterator<Item = Assumption>>(&mut self, step: impl FnOnce(&[Record], &Mapping) -> A) {
+    fn infer_with<A: IntoIterator<Item = Assumption>>(
+        &mut self,
+        step: impl FnOnce(&[Record], &Mapping) -> A,
+    ) {
         self.meanings.infer(&mut self.rows, step);
     }
 
@@ -203,7 +207,9 @@ impl<'a> Steps<'a> {
         self.sampling.follow(&mut self.rows);
 
         if retries.count > 0 {
-            self.findings.notes.push(format!("joined the attempts of {}", count(retries.count, "retried request")));
+            self.findings
+                .notes
+                .push(format!("joined the attempts of {}", count(retries.count, "retried request")));
         }
         self.findings.warnings.extend(retries.warnings());
         self.findings.retries = retries;

@@ -194,7 +194,8 @@ fn missing(done: &Interpretation) -> Vec<Member> {
         let mut rows = done.rows.iter().filter(|row| concerns(row)).peekable();
         rows.peek().is_some() && rows.all(|row| members.iter().all(|&member| row.get(member).is_none()))
     };
-    let is_unknown = |row: &Record| done.findings.kind.is_none() && row.verb().is_none() && row.get(Type).is_none();
+    let is_unknown =
+        |row: &Record| done.findings.kind.is_none() && row.verb().is_none() && row.get(Type).is_none();
     let is_cas =
         |row: &Record| row.recorded().and_then(Verb::called).or(row.verb()) == Some(Verb::Is(Function::Cas));
     let stores = |row: &Record| {

@@ -16,8 +16,15 @@ struct Path<'a> {
 }
 
 /// `None` if a value of the record is spelled in a way that only its scanner knows.
-pub(super) fn nodes(record: &RawRecord<'_>, leaves: &[Leaf<'_>], fields: &Fields, template: u32) -> Option<Vec<Node>> {
-    if leaves.iter().filter(|leaf| leaf.class.is_some()).count() >= MOST_DATA || record.text.contains(['\n', '\r']) {
+pub(super) fn nodes(
+    record: &RawRecord<'_>,
+    leaves: &[Leaf<'_>],
+    fields: &Fields,
+    template: u32,
+) -> Option<Vec<Node>> {
+    if leaves.iter().filter(|leaf| leaf.class.is_some()).count() >= MOST_DATA
+        || record.text.contains(['\n', '\r'])
+    {
         return None;
     }
 
@@ -41,7 +48,8 @@ impl Path<'_> {
         let mut known_from = 0;
 
         // A column without a name has no cell. It comes first if it is the index of a data frame.
-        if matches!(syntax, Syntax::Row { separator } if leaves.first()?.at > 0 && line.as_bytes()[0] != separator) {
+        if matches!(syntax, Syntax::Row { separator } if leaves.first()?.at > 0 && line.as_bytes()[0] != separator)
+        {
             glance.token(syntax)?;
             self.add("", Step::Skip);
             known_from = glance.at;
@@ -78,7 +86,8 @@ impl Path<'_> {
             if leaf.class.is_some() || leaf.role == Role::Ignored {
                 self.add_value("", leaf, is_usual_cell(leaf.token));
             } else {
-                let word = cell.value.datum().ok().filter(|word| Token::of_scalar(word) == Some(cell.value))?;
+                let word =
+                    cell.value.datum().ok().filter(|word| Token::of_scalar(word) == Some(cell.value))?;
                 self.add("", Step::Word(Box::new(word)));
             }
         }
@@ -106,7 +115,9 @@ impl Path<'_> {
 /// Where a leaf stands in its line, if that is not before `from`.
 fn position(text: &str, syntax: Syntax, leaf: &Leaf<'_>, from: usize) -> Option<usize> {
     match syntax {
-        _ if !leaf.is_nested || syntax == Syntax::JsonLine => Some(leaf.at).filter(|&at| at >= from && at < text.len()),
+        _ if !leaf.is_nested || syntax == Syntax::JsonLine => {
+            Some(leaf.at).filter(|&at| at >= from && at < text.len())
+        }
         // The cell of a collection has it as JSON. Only a vector has its items in the same order.
         Syntax::EdnLine => {
             let from = from.max(leaf.cell_at);

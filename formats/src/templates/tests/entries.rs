@@ -14,8 +14,20 @@ const ODD_VALUES: &str = r##"null true false 0 1 # -# #.0 #.5 #.50 9223372036854
     "2026-03-01T10:00:00Z" [] [#] [#,#] [#,[#,7]] [#,#,#] [["r","k1",#]] {} {"data":#} {"data":[#]} {"value":#,"error":"e#"}"##;
 
 /// Fields that a record may have beside those of its log.
-const OTHER_FIELDS: [&str; 12] =
-    ["result", "ok", "outcome", "error", "msg", "id", "level", "old", "replica", "value.data", "value.note", "call.more"];
+const OTHER_FIELDS: [&str; 12] = [
+    "result",
+    "ok",
+    "outcome",
+    "error",
+    "msg",
+    "id",
+    "level",
+    "old",
+    "replica",
+    "value.data",
+    "value.note",
+    "call.more",
+];
 
 /// Gives one field of many records an odd value, so that they have a template of their own, or takes it away.
 fn spoil(log: &mut Log, random: &mut Random) -> String {
@@ -29,7 +41,11 @@ fn spoil(log: &mut Log, random: &mut Random) -> String {
     let step = [3, 11, usize::MAX][random.index(3)];
     for (at, record) in log.records.iter_mut().enumerate().skip(first).step_by(step) {
         match value {
-            Some(value) => set(record, path, serde_json::from_str::<Value>(&value.replace('#', &(1000 + at).to_string())).unwrap()),
+            Some(value) => set(
+                record,
+                path,
+                serde_json::from_str::<Value>(&value.replace('#', &(1000 + at).to_string())).unwrap(),
+            ),
             None => _ = remove(record, path),
         }
     }
@@ -57,7 +73,11 @@ fn any_log_reads_the_same_without_the_cache() {
         if let Some(at) = cached.bytes().zip(general.bytes()).position(|(one, other)| one != other) {
             let near = |text: &str| String::from_iter(text.chars().skip(at.saturating_sub(100)).take(250));
             let habits = Vec::from_iter(habits.iter().map(|habit| habit.name));
-            differences.push(format!("seed {seed}: {syntax:?} {habits:?} {spoilt:?}\n{}\n{}", near(&cached), near(&general)));
+            differences.push(format!(
+                "seed {seed}: {syntax:?} {habits:?} {spoilt:?}\n{}\n{}",
+                near(&cached),
+                near(&general)
+            ));
         }
     }
     assert!(differences.is_empty(), "{}", differences.join("\n\n"));

@@ -175,7 +175,8 @@ fn retries(log: &mut Log, random: &mut Random) {
 
 fn transactions(log: &mut Log, _: &mut Random) {
     for record in log.records.iter_mut().filter(|record| get(record, "f") != "cas") {
-        let step = json!([&get(record, "f").as_str().unwrap()[..1], remove(record, "key"), get(record, "value")]);
+        let step =
+            json!([&get(record, "f").as_str().unwrap()[..1], remove(record, "key"), get(record, "value")]);
         set(record, "f", json!("txn"));
         set(record, "value", json!([step]));
     }
@@ -229,7 +230,8 @@ fn previous(log: &mut Log, random: &mut Random) {
 fn statuses(log: &mut Log, _: &mut Random) {
     for record in &mut log.records {
         let is_missing = get(record, "f") == "read" && get(record, "value").is_null();
-        let code = if remove(record, "outcome").is_some() { 503 } else { [200, 404][usize::from(is_missing)] };
+        let code =
+            if remove(record, "outcome").is_some() { 503 } else { [200, 404][usize::from(is_missing)] };
         set(record, "code", json!(code));
     }
     log.rules.push(r#"{ when = { code = 200 }, outcome = "ok" }"#.into());
@@ -362,7 +364,9 @@ fn nested(log: &mut Log, _: &mut Random) {
 }
 
 fn own_names(log: &mut Log, _: &mut Random) {
-    for (role, name) in [("process", "who"), ("f", "verb"), ("value", "payload"), ("start", "t0"), ("end", "t1")] {
+    for (role, name) in
+        [("process", "who"), ("f", "verb"), ("value", "payload"), ("start", "t0"), ("end", "t1")]
+    {
         log.place(role, name);
     }
 }

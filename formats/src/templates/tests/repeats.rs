@@ -175,7 +175,8 @@ pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize
 
     let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
     let refusal = || FormatError::new("a", 0, 0, "an example", "none");
-    let context = Context { source: &source, name: "", header: None, initial: &[], read_alone: &|_, _| Err(refusal()) };
+    let context =
+        Context { source: &source, name: "", header: None, initial: &[], read_alone: &|_, _| Err(refusal()) };
     let (interpretation, _) = usage.interpret_sample(context)?;
     Some(interpretation.rows.len())
 }

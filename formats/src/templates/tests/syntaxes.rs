@@ -17,12 +17,17 @@ pub(super) enum Syntax {
 }
 
 impl Syntax {
-    pub(super) const ALL: [Self; 6] = [Self::JsonLines, Self::JsonArray, Self::Csv, Self::Edn, Self::Text, Self::Frame];
+    pub(super) const ALL: [Self; 6] =
+        [Self::JsonLines, Self::JsonArray, Self::Csv, Self::Edn, Self::Text, Self::Frame];
 
     pub(super) fn read(self, records: &[Fields], mapping: &str) -> Result<Vec<Recording>, FormatError> {
         let names = names(records);
         let groups = names.iter().map(|name| format!(r"(?: {name}=(?<{name}>\S+))?"));
-        let pattern = if self == Self::Text { format!("pattern = '^>{}$'\n", String::from_iter(groups)) } else { String::new() };
+        let pattern = if self == Self::Text {
+            format!("pattern = '^>{}$'\n", String::from_iter(groups))
+        } else {
+            String::new()
+        };
         let options = ReadOptions::new().threads(1).mapping(Mapping::from_toml(&(pattern + mapping), "m")?);
 
         match self {
@@ -37,9 +42,14 @@ impl Syntax {
             Self::JsonLines | Self::Frame => object(record),
             Self::JsonArray => object(record) + ",",
             Self::Edn => map(record.iter().map(|(name, value)| (name, value))),
-            Self::Csv => Vec::from_iter(names.iter().map(|name| find(record, name).map_or(String::new(), cell))).join(","),
+            Self::Csv => {
+                Vec::from_iter(names.iter().map(|name| find(record, name).map_or(String::new(), cell)))
+                    .join(",")
+            }
             Self::Text => {
-                let field = |name: &&str| Some(format!(" {name}={}", find(record, name)?.to_string().replace(' ', "_")));
+                let field = |name: &&str| {
+                    Some(format!(" {name}={}", find(record, name)?.to_string().replace(' ', "_")))
+                };
                 format!(">{}", String::from_iter(names.iter().filter_map(field)))
             }
         };
@@ -69,22 +79,31 @@ fn find<'r>(record: &'r Fields, name: &str) -> Option<&'r Value> {
 }
 
 fn object(record: &Fields) -> String {
-    format!("{{{}}}", Vec::from_iter(record.iter().map(|(name, value)| format!("\"{name}\":{value}"))).join(","))
+    format!(
+        "{{{}}}",
+        Vec::from_iter(record.iter().map(|(name, value)| format!("\"{name}\":{value}"))).join(",")
+    )
 }
 
 fn cell(value: &Value) -> String {
-    let text = value.as_str().filter(|text| text.parse::<f64>().is_err()).map_or(value.to_string(), str::to_owned);
+    let text =
+        value.as_str().filter(|text| text.parse::<f64>().is_err()).map_or(value.to_string(), str::to_owned);
     if text.contains([',', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
 }
 
 fn map<'v>(fields: impl Iterator<Item = (&'v String, &'v Value)>) -> String {
-    format!("{{{}}}", Vec::from_iter(fields.map(|(name, value)| format!(":{name} {}", edn(value)))).join(", "))
+    format!(
+        "{{{}}}",
+        Vec::from_iter(fields.map(|(name, value)| format!(":{name} {}", edn(value)))).join(", ")
+    )
 }
 
 fn edn(value: &Value) -> String {
     match value {
         Value::Null => "nil".into(),
-        Value::String(word) if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_alphabetic()) => format!(":{word}"),
+        Value::String(word) if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
+            format!(":{word}")
+        }
         Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(edn)).join(" ")),
         Value::Object(fields) => map(fields.iter()),
         value => value.to_string(),

@@ -9,7 +9,9 @@ use crate::input::{Input, Taken};
 use crate::json::Token;
 use crate::json::object::members;
 use crate::record::{RawRecord, Syntax};
-use crate::templates::{Key, MOST_DATA, PATIENCE, Purpose, Recognised, SELDOM, Templates, count_reuse, is_off, time};
+use crate::templates::{
+    Key, MOST_DATA, PATIENCE, Purpose, Recognised, SELDOM, Templates, count_reuse, is_off, time,
+};
 use crate::usage::hold_known_lines;
 use tribunal_history::history::OpId;
 
@@ -58,7 +60,11 @@ pub(in crate::history::native) struct TakenEvent {
 impl Draft<'_> {
     /// Processes the next lines of an input as long as their layouts are known.
     #[inline]
-    pub(in crate::history::native) fn take_known_lines(&mut self, input: &mut Input<'_>, scratch: &mut Scratch) {
+    pub(in crate::history::native) fn take_known_lines(
+        &mut self,
+        input: &mut Input<'_>,
+        scratch: &mut Scratch,
+    ) {
         let line = input.place().line;
         let taken = match &mut self.records {
             _ if self.error.is_some() => return,
@@ -87,7 +93,8 @@ impl Draft<'_> {
                 cells: None,
                 syntax: cache.syntax,
             };
-            if self.apply(template, &mut data[..found.count], line + taken.lines, instance, scratch).is_none() {
+            if self.apply(template, &mut data[..found.count], line + taken.lines, instance, scratch).is_none()
+            {
                 break;
             }
             taken = Taken { bytes: end, lines: taken.lines + 1 };
@@ -114,7 +121,8 @@ impl Draft<'_> {
 
         let mut key = std::mem::take(&mut cache.key).recycle();
         let template = cache.templates.find(record, &mut key).and_then(|entry| entry.template.as_ref());
-        let taken = template.and_then(|template| self.apply(template, &mut key.data, line, instance, scratch));
+        let taken =
+            template.and_then(|template| self.apply(template, &mut key.data, line, instance, scratch));
         cache.key = key.recycle();
         scratch.cache = Some(cache);
 
@@ -143,7 +151,8 @@ impl Draft<'_> {
             let found = cache.templates.find_line(bytes, &mut data).filter(|_| is_ready)?;
             let template = found.entry.template.as_ref()?;
             let plain = template.plain.as_ref()?;
-            let is_for_ledger = plain.rest.as_ref().is_some_and(|rest| !rest.unused.is_empty() || rest.refusal.is_some());
+            let is_for_ledger =
+                plain.rest.as_ref().is_some_and(|rest| !rest.unused.is_empty() || rest.refusal.is_some());
             let has_failed = template.model.failure().is_some() || template.model.error().is_some();
             if is_for_ledger || has_failed || template.may_have_cause(&data) || !is_due(plain.index(&data)) {
                 return None;
@@ -201,7 +210,8 @@ impl Draft<'_> {
             Some(place) => Some(time(data[place])?),
             None => None,
         };
-        let (start, end) = self.resolutions.interval(time(data[interval.start])?, duration, self.interval_units?)?;
+        let (start, end) =
+            self.resolutions.interval(time(data[interval.start])?, duration, self.interval_units?)?;
 
         data[interval.start] = Token::Int(start);
         if let Some((place, end)) = interval.duration.zip(end) {
@@ -226,7 +236,8 @@ impl Draft<'_> {
             return None;
         }
         if model.is_left_out() || self.awaits_dropped_answers() {
-            let process = model.fields().zip(shapes).find(|((member, ..), _)| *member == Some(Field::Process));
+            let process =
+                model.fields().zip(shapes).find(|((member, ..), _)| *member == Some(Field::Process));
             if self.skips(model, &|| process.and_then(|(_, shape)| shape.datum(data))) {
                 return Some(());
             }
@@ -241,7 +252,8 @@ impl Draft<'_> {
 
         let mut texts = json.lines();
         let fields = model.fields().zip(shapes).zip(cells).map(|(((member, name, ..), shape), &cell)| {
-            let value = shape.token(data).unwrap_or_else(|| crate::usage::token(texts.next().unwrap_or_default()));
+            let value =
+                shape.token(data).unwrap_or_else(|| crate::usage::token(texts.next().unwrap_or_default()));
             (member, Cell { name, value, at: instance.position(cell) })
         });
         let text = std::str::from_utf8(instance.text).ok()?.trim_end_matches(['\r', '\n']);
@@ -305,14 +317,19 @@ impl Draft<'_> {
 
         // An attempt may fail because of the data of one record.
         if entry.template.is_none() && entry.sightings.is_power_of_two() {
-            entry.template = Template::learn(self, record, &entered.leaves, &mut scratch.found.called).map(Box::new);
+            entry.template =
+                Template::learn(self, record, &entered.leaves, &mut scratch.found.called).map(Box::new);
             cache.in_vain = if entry.template.is_some() { 0 } else { cache.in_vain };
         }
 
         let is_read_at_once = |template: &Template| {
-            matches!(record.syntax, Syntax::JsonLine | Syntax::Columns) || template.plain.is_some() || template.model.is_left_out()
+            matches!(record.syntax, Syntax::JsonLine | Syntax::Columns)
+                || template.plain.is_some()
+                || template.model.is_left_out()
         };
-        if entry.template.as_deref().is_some_and(is_read_at_once) && cache.templates.add_layout(record, &entered) {
+        if entry.template.as_deref().is_some_and(is_read_at_once)
+            && cache.templates.add_layout(record, &entered)
+        {
             cache.syntax = record.syntax;
             cache.in_vain = 0;
         }

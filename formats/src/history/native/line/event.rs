@@ -374,7 +374,13 @@ impl Draft<'_> {
 
     /// Does for a plain event of a followed history what [`event`](Self::event) does for any other.
     #[inline]
-    pub(in crate::history::native) fn watch_plain(&mut self, plain: &Plain, data: &[Token<'_>], op: OpId, line: u64) {
+    pub(in crate::history::native) fn watch_plain(
+        &mut self,
+        plain: &Plain,
+        data: &[Token<'_>],
+        op: OpId,
+        line: u64,
+    ) {
         self.position += 1;
         let is_call = plain.step == Step::Call;
         if !is_call && plain.outcome == Outcome::Ok {

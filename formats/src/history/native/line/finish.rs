@@ -270,7 +270,11 @@ impl Draft<'_> {
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
         // The type decides what a line means, so a piece counts only if it was read as the same type.
         let fits = fits && self.line_rules() == piece.line_rules() && piece.records.is_none();
-        if !fits || piece.dropped.has_events || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
+        if !fits
+            || piece.dropped.has_events
+            || !self.ids.is_disjoint(&piece.ids)
+            || !self.same_unit(&mut piece)
+        {
             return None;
         }
         let operations = self.builder.len();

@@ -11,25 +11,36 @@ use memchr::memchr_iter;
 impl Draft<'_> {
     #[inline]
     pub(super) fn takes_items(&self) -> bool {
-        self.source.options.mapping.each.is_some() && self.is_mapped() && matches!(self.source.mode, Mode::First(_))
+        self.source.options.mapping.each.is_some()
+            && self.is_mapped()
+            && matches!(self.source.mode, Mode::First(_))
     }
 
     /// Processes the items of a record, or the record itself if it has no such list.
     pub(super) fn take_items(&mut self, record: &RawRecord<'_>, scratch: &mut Scratch) {
         let path = self.source.options.mapping.each.as_deref().unwrap_or_default();
-        let has_list = |cell: &&Cell<'_>| cell.value != Token::Absent && (cell.name == path || is_below(path, cell.name));
+        let has_list = |cell: &&Cell<'_>| {
+            cell.value != Token::Absent && (cell.name == path || is_below(path, cell.name))
+        };
         let Some(list) = record.cells.iter().find(has_list) else { return self.take_one(record, scratch) };
 
         self.has_items = true;
         if self.take_objects(record, list, path, scratch).is_none() {
             // The second reading replaces this error.
-            let error = FormatError::new(self.source.name, record.line, 0, "other items", "a list of objects");
+            let error =
+                FormatError::new(self.source.name, record.line, 0, "other items", "a list of objects");
             self.reject(error.kind(ErrorKind::Unexplained));
         }
     }
 
     /// `None` unless the cell is the list itself, stands in the text as JSON, and has only objects.
-    fn take_objects(&mut self, record: &RawRecord<'_>, list: &Cell<'_>, path: &str, scratch: &mut Scratch) -> Option<()> {
+    fn take_objects(
+        &mut self,
+        record: &RawRecord<'_>,
+        list: &Cell<'_>,
+        path: &str,
+        scratch: &mut Scratch,
+    ) -> Option<()> {
         let spans = object::items(record.text, path);
         let is_empty = matches!(list.value, Token::Null | Token::Raw("[]"));
         if list.name != path || (spans.is_empty() && !is_empty) {

@@ -15,10 +15,16 @@ pub(super) struct Names {
 impl Draft<'_> {
     /// The handle of the name of a process or a key. `None` as for [`Shape::intern`].
     #[inline(always)]
-    pub(in crate::history::native) fn intern_name(&mut self, shape: &Shape, data: &[Token<'_>]) -> Option<Value> {
+    pub(in crate::history::native) fn intern_name(
+        &mut self,
+        shape: &Shape,
+        data: &[Token<'_>],
+    ) -> Option<Value> {
         match shape {
             // A followed history may forget its values.
-            Shape::List(parts) | Shape::Client(parts) if self.followed.is_none() => self.intern_parts(shape, parts, data),
+            Shape::List(parts) | Shape::Client(parts) if self.followed.is_none() => {
+                self.intern_parts(shape, parts, data)
+            }
             _ => shape.intern(data, &mut self.builder),
         }
     }

@@ -102,7 +102,8 @@ impl Draft<'_> {
             .chain(self.source.options.initial.iter().cloned());
         let initial: Vec<Datum> = initial.collect();
 
-        let interpretation = self.interpret_sample(&records, &initial).or_else(|| self.interpret_all(*records, &initial));
+        let interpretation =
+            self.interpret_sample(&records, &initial).or_else(|| self.interpret_all(*records, &initial));
         interpretation.map_or((Vec::new(), None), |interpretation| {
             (interpretation.findings.initial_of, Some(interpretation.meanings.mapping().clone()))
         })
@@ -111,13 +112,20 @@ impl Draft<'_> {
     /// Calls a function with what is known about the history beside its records.
     fn with_context<T>(&self, initial: &[Datum], interpret: impl FnOnce(Context<'_>) -> T) -> T {
         let read_alone = &|rows: &[Record], spec: Option<&str>| self.read_alone(rows, spec);
-        interpret(Context { source: &self.source, name: &self.name, header: self.header.as_ref(), initial, read_alone })
+        interpret(Context {
+            source: &self.source,
+            name: &self.name,
+            header: self.header.as_ref(),
+            initial,
+            read_alone,
+        })
     }
 
     /// Processes the records by what a sample of them shows. Changes nothing and returns `None` if all are needed, as they are for
     /// the text and the hints of an error.
     fn interpret_sample(&mut self, records: &Usage, initial: &[Datum]) -> Option<Interpretation> {
-        let (mut interpretation, sample) = self.with_context(initial, |context| records.interpret_sample(context))?;
+        let (mut interpretation, sample) =
+            self.with_context(initial, |context| records.interpret_sample(context))?;
         if self.source.options.surveys_names() {
             return Some(interpretation);
         }
@@ -157,7 +165,8 @@ impl Draft<'_> {
                 break;
             }
         }
-        self.error = self.error.take().map(|error| usage::nearer(error, interpretation.findings.near.as_ref()));
+        self.error =
+            self.error.take().map(|error| usage::nearer(error, interpretation.findings.near.as_ref()));
         Some(interpretation)
     }
 
@@ -218,7 +227,8 @@ impl Draft<'_> {
 
         let mut texts = json.split('\n');
         let cells = record.fields().map(|(member, name, value, at)| {
-            let value = Token::of_scalar(value).unwrap_or_else(|| usage::token(texts.next().unwrap_or_default()));
+            let value =
+                Token::of_scalar(value).unwrap_or_else(|| usage::token(texts.next().unwrap_or_default()));
             (member, Cell { name, value, at })
         });
         let place = RawRecord::new(record.line, record.offset, &record.text, &[]);

@@ -22,7 +22,13 @@ impl Draft<'_> {
                 });
                 // The text is not its own, so its errors must not be shown.
                 let Entry { line, offset, .. } = *entry;
-                let instance = || Instance { line, offset, text: model.text.as_bytes(), cells: Some(&[]), syntax: Syntax::Other };
+                let instance = || Instance {
+                    line,
+                    offset,
+                    text: model.text.as_bytes(),
+                    cells: Some(&[]),
+                    syntax: Syntax::Other,
+                };
                 self.apply(template, &mut data, line, instance, &mut scratch)?;
             } else {
                 self.take_record(model, &mut scratch);

@@ -74,7 +74,10 @@ impl Draft<'_> {
         let key = self.builder().key(name);
 
         Some(if plain.function == Function::Cas {
-            Micros { all: [Micro::new(Function::Read, key, value), Micro::new(Function::Write, key, new)], count: 2 }
+            Micros {
+                all: [Micro::new(Function::Read, key, value), Micro::new(Function::Write, key, new)],
+                count: 2,
+            }
         } else {
             Micros { all: [Micro::new(plain.function, key, value); 2], count: 1 }
         })
@@ -99,7 +102,8 @@ impl Draft<'_> {
     ) {
         let Some(rest) = &plain.rest else { return };
         let Appended { op, line } = appended;
-        let Rest { unused, has_own_names, has_result, has_null_result, says_yes, refusal, has_findings } = &**rest;
+        let Rest { unused, has_own_names, has_result, has_null_result, says_yes, refusal, has_findings } =
+            &**rest;
 
         self.note_own_names(*has_own_names);
         self.ledger().has_results |= has_result;
@@ -115,7 +119,8 @@ impl Draft<'_> {
                 self.failed(op, line, function, (word, *has_standard_name), values);
             }
 
-            let has_value = plain.new.is_some() || plain.value.as_ref().is_some_and(|value| *value != super::NULL);
+            let has_value =
+                plain.new.is_some() || plain.value.as_ref().is_some_and(|value| *value != super::NULL);
             let site = Site {
                 op,
                 function,
@@ -168,7 +173,11 @@ impl Plain {
 
 /// The handle of a field, or [`Value::ABSENT`] if the record does not have it.
 #[inline(always)]
-pub(super) fn intern(shape: Option<&Shape>, data: &[Token<'_>], builder: &mut HistoryBuilder) -> Option<Value> {
+pub(super) fn intern(
+    shape: Option<&Shape>,
+    data: &[Token<'_>],
+    builder: &mut HistoryBuilder,
+) -> Option<Value> {
     match shape {
         Some(shape) => shape.intern(data, builder),
         None => Some(Value::ABSENT),

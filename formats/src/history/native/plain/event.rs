@@ -45,7 +45,13 @@ impl Draft<'_> {
     }
 
     #[inline(always)]
-    fn call_plain(&mut self, plain: &Plain, process: ProcessId, data: &[Token<'_>], line: u64) -> Option<OpId> {
+    fn call_plain(
+        &mut self,
+        plain: &Plain,
+        process: ProcessId,
+        data: &[Token<'_>],
+        line: u64,
+    ) -> Option<OpId> {
         let time = self.position();
         // A process that still waits for an answer cannot call.
         if self.builder().in_flight(process).is_some() {
@@ -56,12 +62,19 @@ impl Draft<'_> {
         if plain.function.returns_value() {
             all[0].value = Value::ABSENT;
         }
-        let call = Operation { start: Some(time), line, ..Operation::new(process, plain.function, &all[..count]) };
+        let call =
+            Operation { start: Some(time), line, ..Operation::new(process, plain.function, &all[..count]) };
         self.builder().invoke(&call).ok()
     }
 
     #[inline(always)]
-    fn answer_plain(&mut self, plain: &Plain, process: ProcessId, data: &[Token<'_>], line: u64) -> Option<OpId> {
+    fn answer_plain(
+        &mut self,
+        plain: &Plain,
+        process: ProcessId,
+        data: &[Token<'_>],
+        line: u64,
+    ) -> Option<OpId> {
         let time = self.position();
         let builder = self.builder();
         let call = builder.in_flight(process).filter(|&call| builder.function(call) == plain.function)?;
@@ -82,7 +95,9 @@ impl Draft<'_> {
             } else {
                 // The answer repeats the arguments of the call.
                 let new = intern(plain.new.as_ref(), data, builder)?;
-                if builder.micro(call, 0).value != value || (new.is_known() && builder.micro(call, 1).value != new) {
+                if builder.micro(call, 0).value != value
+                    || (new.is_known() && builder.micro(call, 1).value != new)
+                {
                     return None;
                 }
             }

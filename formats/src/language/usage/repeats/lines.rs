@@ -32,27 +32,27 @@ pub(crate) fn hold_known_lines(usage: &mut Usage, input: &Input<'_>, options: &R
     let line = input.place().line;
     let offset = input.offset();
     let mut taken = Taken::default();
-        let mut threads = None;
-        while taken.bytes < bytes.len() {
-            let streak = (line + taken.lines).saturating_sub(usage.last_whole_line());
-            let count =
-                if streak < LONG_STREAK { 1 } else { *threads.get_or_insert_with(|| options.parsers()) };
-            let share = (bytes.len() - taken.bytes).div_ceil(count).min(streak.saturating_mul(BYTES_PER_LINE) as usize);
-            let blocks = blocks(bytes, taken.bytes, count, share.clamp(LEAST_BLOCK, MOST_BLOCK));
-            let classify = |number: usize| Classified::of(usage, bytes, blocks[number].clone(), offset);
+    let mut threads = None;
+    while taken.bytes < bytes.len() {
+        let streak = (line + taken.lines).saturating_sub(usage.last_whole_line());
+        let count = if streak < LONG_STREAK { 1 } else { *threads.get_or_insert_with(|| options.parsers()) };
+        let share =
+            (bytes.len() - taken.bytes).div_ceil(count).min(streak.saturating_mul(BYTES_PER_LINE) as usize);
+        let blocks = blocks(bytes, taken.bytes, count, share.clamp(LEAST_BLOCK, MOST_BLOCK));
+        let classify = |number: usize| Classified::of(usage, bytes, blocks[number].clone(), offset);
 
-            for (block, batch) in blocks.iter().zip(map_numbers(blocks.len(), classify)) {
-                if usage.add_batch(batch.repeats, line + taken.lines).is_none() {
-                    return taken;
-                }
-                taken = Taken { bytes: taken.bytes + batch.taken.bytes, lines: taken.lines + batch.taken.lines };
-                if taken.bytes < block.end {
-                    return taken;
-                }
+        for (block, batch) in blocks.iter().zip(map_numbers(blocks.len(), classify)) {
+            if usage.add_batch(batch.repeats, line + taken.lines).is_none() {
+                return taken;
+            }
+            taken = Taken { bytes: taken.bytes + batch.taken.bytes, lines: taken.lines + batch.taken.lines };
+            if taken.bytes < block.end {
+                return taken;
             }
         }
-        taken
     }
+    taken
+}
 
 impl Classified {
     /// `offset` is that of the first of all `bytes`.

@@ -117,7 +117,8 @@ impl Repeats {
     /// The process of any record. `None` unless it is an integer or a string.
     #[inline]
     pub(super) fn process<'r>(&'r self, entry: &Entry, outlines: &[Outline<'r>]) -> Option<Token<'r>> {
-        Some(self.at(entry, outlines[entry.row()].process?)).filter(|name| matches!(name, Token::Int(_) | Token::Text(_)))
+        Some(self.at(entry, outlines[entry.row()].process?))
+            .filter(|name| matches!(name, Token::Int(_) | Token::Text(_)))
     }
 
     /// The start of any whole operation, or the time of any event.
@@ -225,8 +226,12 @@ impl Repeats {
 
     /// The same records with other models.
     fn regrouped(&self, rows: &[Record], models: &[u32]) -> (Vec<Record>, Self) {
-        let mut regrouped =
-            Self { entries: self.entries.clone(), models: Vec::new(), data: Arc::clone(&self.data), is_paired: true };
+        let mut regrouped = Self {
+            entries: self.entries.clone(),
+            models: Vec::new(),
+            data: Arc::clone(&self.data),
+            is_paired: true,
+        };
         let mut whole = Vec::new();
 
         for (place, (entry, &model)) in self.entries.iter().zip(models).enumerate() {

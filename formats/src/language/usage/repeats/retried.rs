@@ -3,8 +3,8 @@
 //! It looks at the operations of a client that share an id, and counts those between them. To notice a client that has changed its
 //! name, it also looks at the first and the last operation of each.
 
-use super::operations::{Operation, Outline, Place};
 use super::Repeats;
+use super::operations::{Operation, Outline, Place};
 use crate::json::Token;
 use crate::mapping::{Mapping, REQUEST};
 use crate::usage::{Record, apply};
@@ -66,7 +66,8 @@ impl Repeats {
 
     /// Where the records of a model have their id, if they have one. `None` if that is a collection.
     fn place_of_id<'r>(&self, model: usize, row: &'r Record, mapping: &Mapping) -> Option<Option<Place<'r>>> {
-        let mut paths = mapping.fields.iter().filter(|place| *place.role == *REQUEST).flat_map(|place| &place.paths);
+        let mut paths =
+            mapping.fields.iter().filter(|place| *place.role == *REQUEST).flat_map(|place| &place.paths);
         let found = paths.find_map(|path| {
             let (at, rest) = apply::locate(row, path)?;
             Some((path, apply::inside(&row.fields[at].value, rest)?))

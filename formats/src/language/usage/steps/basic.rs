@@ -1,8 +1,8 @@
 //! The steps for a data type whose functions are those of [`Function`].
 
 use super::super::{
-    Op, Record, answers, appends, balances, calls, entries, errors, flags, functions, keys, pairs, responses, results, retries,
-    sample, start, swaps, workloads, zeros,
+    Op, Record, answers, appends, balances, calls, entries, errors, flags, functions, keys, pairs, responses,
+    results, retries, sample, start, swaps, workloads, zeros,
 };
 use super::Steps;
 use crate::error::{Cause, ErrorKind, FormatError};
@@ -45,7 +45,13 @@ impl Steps<'_> {
 
         let findings = &mut self.findings;
         if calls_before_log > 0 {
-            findings.initial_of = start::held(&mut self.rows, &ops, calls_before_log, &mut findings.notes, &mut findings.advice);
+            findings.initial_of = start::held(
+                &mut self.rows,
+                &ops,
+                calls_before_log,
+                &mut findings.notes,
+                &mut findings.advice,
+            );
         }
         findings.initial_of.extend(initial_of_workload);
         Ok(())
@@ -91,7 +97,8 @@ impl Steps<'_> {
             call.verb() == Some(Verb::Is(Function::Remove)) && call.some(Member::Value).is_none()
         };
         // A history with a header and only tribunal's names means exactly what these names say.
-        let is_exact = self.header.is_some() && self.rows.iter().all(has_standard_name) && !ops.iter().any(removes_key);
+        let is_exact =
+            self.header.is_some() && self.rows.iter().all(has_standard_name) && !ops.iter().any(removes_key);
         let inferred = functions::infer(&self.rows, ops, self.spec, self.meanings.infers() && !is_exact);
         if self.spec.is_none_or(|spec| spec == SpecKind::Set.name()) {
             self.infer(workloads::elements);
@@ -99,7 +106,8 @@ impl Steps<'_> {
 
         let standard_names = &inferred.taken.mapping.functions;
         for row in self.rows.iter().filter(|row| self.mapping().is_complete && !has_standard_name(row)) {
-            if let Some((name, standard)) = row.function().and_then(|name| standard_names.get_key_value(name)) {
+            if let Some((name, standard)) = row.function().and_then(|name| standard_names.get_key_value(name))
+            {
                 let expected = "a standard function, because the mapping has infer = false";
                 return Err(FormatError::new(self.source.name, row.line, 0, &format!("`{name}`"), expected)
                     .kind(ErrorKind::Unexplained)
@@ -168,7 +176,9 @@ impl Steps<'_> {
             meanings.infer(rows, |rows, _| flags::omitted(rows, ops));
             meanings.infer(rows, |rows, _| flags::contradicted(rows));
         }
-        meanings.try_infer(rows, |rows| answers::of_creates(rows, ops, source.name, initial.is_empty()).map(Some))?;
+        meanings.try_infer(rows, |rows| {
+            answers::of_creates(rows, ops, source.name, initial.is_empty()).map(Some)
+        })?;
         if meanings.infers() && !has_header {
             answers::refuse_batches(rows, ops, source.name)?;
         }

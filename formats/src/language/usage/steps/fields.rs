@@ -1,7 +1,8 @@
 //! The steps for any data type: which field is what, who the clients are, and when each record happened.
 
 use super::super::{
-    answers, calls, clients, errors, failures, flags, members, order, pairs, results, sample, times, values, vectors, zeros,
+    answers, calls, clients, errors, failures, flags, members, order, pairs, results, sample, times, values,
+    vectors, zeros,
 };
 use super::Steps;
 use crate::error::FormatError;
@@ -39,7 +40,8 @@ impl Steps<'_> {
 
     /// Gives each operation a process of its own, if nothing names the clients. Porcupine has another convention for that.
     pub(super) fn make_up_clients(&mut self) {
-        let is_mapped = self.source.options.mapping.places().any(|place| place.member == Some(Member::Process));
+        let is_mapped =
+            self.source.options.mapping.places().any(|place| place.member == Some(Member::Process));
         if !is_mapped && self.source.format != Format::Porcupine {
             self.findings.lacks_clients = clients::make_up(&mut self.rows);
             self.sampling.require(|| !self.findings.lacks_clients);
@@ -48,7 +50,8 @@ impl Steps<'_> {
 
     pub(super) fn convert_times(&mut self) -> Result<(), FormatError> {
         let records = self.sampling.records(&mut self.rows);
-        self.findings.converted = times::convert(records, &mut self.meanings, self.source.name, &mut self.findings.notes)?;
+        self.findings.converted =
+            times::convert(records, &mut self.meanings, self.source.name, &mut self.findings.notes)?;
         Ok(())
     }
 

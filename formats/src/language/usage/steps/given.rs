@@ -93,7 +93,8 @@ impl Steps<'_> {
         if options.types.is_empty() {
             self.infer_with(values::arguments_in_value);
             self.infer_with(values::rest_of_result);
-            self.meanings.infer(&mut self.rows, |rows, known| values::status_in_result(rows, known, &self.initial));
+            self.meanings
+                .infer(&mut self.rows, |rows, known| values::status_in_result(rows, known, &self.initial));
         }
 
         let floats = frames::restore(&mut self.rows, self.source, self.header, &self.initial);

@@ -60,7 +60,9 @@ impl Steps<'_> {
     /// The standard names of their functions. In a transaction, an insert writes like any other statement.
     fn functions_of_statements(&self, ops: &[Op]) -> Mapping {
         let mut mapping = functions::infer(&self.rows, ops, self.spec, self.meanings.infers()).taken.mapping;
-        for standard in mapping.functions.values_mut().filter(|standard| ***standard == *Verb::PutIfAbsent.name()) {
+        for standard in
+            mapping.functions.values_mut().filter(|standard| ***standard == *Verb::PutIfAbsent.name())
+        {
             *standard = Function::Write.name().into();
         }
         mapping
@@ -73,7 +75,8 @@ impl Steps<'_> {
         match calls.find(|call| !call.function().is_some_and(functions::is_known)) {
             Some(unknown) if has_markers => Err(unknown_statement(unknown, self.source.name)),
             None if has_markers || self.mapping().has_role(TXN) => {
-                let note = "each operation has the outcome of its transaction; their atomicity is not checked";
+                let note =
+                    "each operation has the outcome of its transaction; their atomicity is not checked";
                 self.findings.notes.push(note.into());
                 transactions.share_outcomes(&mut self.rows, self.source.name)
             }
