@@ -1,7 +1,8 @@
 //! Records of any format, and the steps that give them their standard form.
 //!
-//! A reader first takes each line by itself, which is enough for standard files. It [gives that up](Source::ask_for_all_records) at a function, field or
-//! result that no table has, or at an error. Then, and where the user's mapping asks for it, the scanner's records come here:
+//! A reader first takes each line by itself, with the entries of the mapping that need [no other record](alone). It
+//! [gives that up](crate::recording::Source::ask_for_all_records) at a function, field or result that no table has, or at an error. Then, and where an
+//! entry looks at several records, the scanner's records come here:
 //!
 //! ```text
 //! records ─► the user's mapping ─► inference ⇄ assumptions ─► standard steps ─► the reader ─► the ledger
@@ -9,39 +10,31 @@
 //!
 //! | step | files |
 //! | --- | --- |
-//! | keep only the data of similar records, and infer from a few of each class | [`repeats`], [`sample`] |
+//! | run all steps in their order | [`interpretation`], [`steps`] |
+//! | keep only the data of similar records | [`repeats`] |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
-//! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
-//! | find what an error should say about the layout of the whole file | [`two_lines`], [`restart`] |
+//! | refuse a declared field that cannot be interpreted | [`declared`] |
+//! | infer the rest of the mapping | [`inference`] |
 //! | decide the clock, and convert the times | [`times`] |
 //! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`order`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`responses`], [`start`], [`workloads`], [`zeros`], [`errors`], [`swaps`], [`entries`], [`results`], [`statements`] |
 //!
-//! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
-//! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
-//! reads its operations by that.
+//! A data type whose calls are identified by name has a vocabulary of its own, and [`named`] reads its operations by that.
 
 mod alone;
-mod answers;
 mod appends;
 mod apply;
-mod balances;
 mod calls;
-mod candidates;
 mod clients;
 mod declared;
 mod entries;
 mod errors;
 mod failures;
 mod field;
-mod flags;
 mod frames;
-mod functions;
+mod inference;
 mod interpretation;
 mod keys;
 mod mapper;
-mod meanings;
-mod members;
-mod missing;
 mod named;
 mod nameless;
 mod order;
@@ -52,34 +45,29 @@ mod record;
 mod repeats;
 mod reshape;
 mod responses;
-mod restart;
 mod results;
 mod retries;
-mod sample;
 mod start;
 mod statements;
 mod steps;
 mod survey;
 mod swaps;
 mod times;
-mod triggers;
-mod two_lines;
-mod values;
 mod variants;
 mod vectors;
 mod workloads;
-mod written;
 mod zeros;
 
 pub(crate) use alone::Alone;
-pub(crate) use answers::old_values::is_null_a_result;
 pub(crate) use apply::{found_places, name_of_client, unmatched};
 pub(crate) use declared::{Declaration, OUTCOMES, describes_operation};
 pub(crate) use frames::may_be_altered;
-pub(crate) use functions::{is_known as is_function, likely_meaning};
+pub(crate) use inference::answers::old_values::is_null_a_result;
+pub(crate) use inference::functions::{is_known as is_function, likely_meaning};
+pub(crate) use inference::missing::offer;
+pub(crate) use inference::sample::Sample;
 pub(crate) use interpretation::{Context, Findings, Interpretation};
 pub(crate) use mapper::FieldMapper;
-pub(crate) use missing::offer;
 pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
 pub(crate) use packed::Packed;
@@ -87,14 +75,13 @@ pub(crate) use probe::Probe;
 pub(crate) use record::Record;
 pub(crate) use reshape::{INSTANTS, note_on_dropped};
 pub(crate) use retries::Retries;
-pub(crate) use sample::Sample;
 pub(crate) use start::begin;
 
+pub(crate) use inference::triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
+pub(crate) use inference::two_lines::come_in_twos;
 pub(crate) use times::{
     Converted, Resolutions, convert_alone, has_coarse_ends, has_distant_ends, has_several_units,
 };
-pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
-pub(crate) use two_lines::come_in_twos;
 
 use crate::format::ReadOptions;
 use crate::json::{Fault, Scanner, Token};
@@ -166,12 +153,12 @@ impl Usage {
 
     /// The entries that make events of the records, if each call has [two lines](two_lines).
     pub(crate) fn two_lines(self, mapping: &Mapping) -> Option<Hint> {
-        two_lines::hint(&self.mapped(mapping), mapping)
+        inference::two_lines::hint(&self.mapped(mapping), mapping)
     }
 
     /// The lines at which [another run](restart) begins.
     pub(crate) fn restarts(self, mapping: &Mapping) -> Vec<u64> {
-        restart::lines(&self.mapped(mapping))
+        inference::restart::lines(&self.mapped(mapping))
     }
 
     /// The records as a mapping leaves them, without inference.

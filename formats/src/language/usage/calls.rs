@@ -1,7 +1,7 @@
 //! Information about a call that only its answer has. Some harnesses record everything when the answer comes.
 
-use super::answers::tells_of;
-use super::written::{ARGUMENTS, passes_values};
+use super::inference::answers::tells_of;
+use super::inference::written::{ARGUMENTS, passes_values};
 use super::{Op, Record};
 use crate::names::{Member, Verb};
 use std::collections::BTreeSet;

@@ -3,8 +3,8 @@
 //! One mapping serves many files, so an entry that concerns no record is no fault. A previous value that
 //! cannot be checked is an error. Any other [`IdleEntry`] is a warning, and an error under strict options.
 
-use super::answers::{is_error, may};
 use super::apply::{Recorded, inside};
+use super::inference::answers::{is_error, may};
 use super::{Op, Record, spelled_number};
 use crate::error::{Cause, ErrorKind, FormatError, shorten};
 use crate::ledger::says_done;

@@ -3,8 +3,8 @@
 //! That reading causes no false alarm, so it is a default of the formats, and holds without inference too.
 //! The [ledger](crate::ledger) gets the errors, and proposes their other readings.
 
-use super::meanings::Meanings;
-use super::written::written;
+use super::inference::meanings::Meanings;
+use super::inference::written::written;
 use super::zeros::{is_zero, reads, result};
 use super::{Field, Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};

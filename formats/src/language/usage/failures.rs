@@ -1,7 +1,7 @@
 //! Notes how a record spells its [`Failure`], before the standard steps replace these words.
 
-use super::answers::{coded, may};
-use super::functions::likely_verb;
+use super::inference::answers::{coded, may};
+use super::inference::functions::likely_verb;
 use super::zeros::is_zero;
 use super::{Field, Record};
 use crate::format::Format;

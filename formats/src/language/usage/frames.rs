@@ -8,7 +8,7 @@
 
 use super::Record;
 use super::field::{Field, Name};
-use super::functions::likely_verb;
+use super::inference::functions::likely_verb;
 use super::results::replace;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::format::Format;
@@ -217,7 +217,8 @@ fn is_time(field: &Field) -> bool {
     match field.member {
         Some(member) => matches!(member, Member::Start | Member::End | Member::Time | Member::Until),
         None => {
-            !matches!(field.value, Datum::Int(_) | Datum::Text(_)) && super::members::is_time(&field.name)
+            !matches!(field.value, Datum::Int(_) | Datum::Text(_))
+                && super::inference::members::is_time(&field.name)
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Interprets the records of a history together, and says what has come of that.
 
-use super::meanings::Meanings;
+use super::inference::meanings::Meanings;
+use super::inference::sample::{self, Sample};
 use super::repeats::Repeats;
 use super::retries::Retries;
-use super::sample::{self, Sample};
 use super::steps::Steps;
 use super::survey::{self, Census, ReadAlone};
 use super::times::Converted;

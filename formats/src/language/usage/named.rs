@@ -33,8 +33,9 @@ pub(crate) use types::nearer;
 pub(super) use types::{Type, claim_members, near, own_types};
 
 use super::entries::IdleEntry;
-use super::meanings::Meanings;
-use super::{Op, Record, answers, flags, functions};
+use super::inference::meanings::Meanings;
+use super::inference::{answers, flags, functions};
+use super::{Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, FormatError};
 use crate::header::Header;

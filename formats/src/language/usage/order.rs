@@ -1,6 +1,6 @@
 //! Puts records in order, where later steps or the reader would go wrong with their lines as they stand.
 
-use super::members::{open_names, operations};
+use super::inference::members::{open_names, operations};
 use super::{Record, statements};
 use crate::assumption::{Assumption, Method};
 use crate::clock::{JEPSEN_NONE, Typed};

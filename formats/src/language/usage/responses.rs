@@ -5,7 +5,8 @@
 //! | a start | lasts from there to its end, or else to the time of the response |
 //! | no start | has no times |
 
-use super::{Field, Record, keys, members};
+use super::inference::members;
+use super::{Field, Record, keys};
 use crate::clock::Typed;
 use crate::meaning::is_reading_step;
 use crate::names::Member;

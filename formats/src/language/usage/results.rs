@@ -8,8 +8,8 @@
 //! | the previous value | a write, a delete | a cas that matched |
 //! | the previous value | a cas, a put-if-absent | it matched, if that is the expected value; else a read of that value |
 
-use super::answers::old_values::{Stored, may_return};
-use super::written::{arguments, arguments_of_updates};
+use super::inference::answers::old_values::{Stored, may_return};
+use super::inference::written::{arguments, arguments_of_updates};
 use super::zeros::is_zero;
 use super::{Op, Record};
 use crate::clock::is_never;

@@ -1,8 +1,8 @@
 //! Conditional updates that have both a flag and a result, where one of them would be lost.
 
-use super::answers::{may, means, ok, responses, rule_for};
+use super::inference::answers::{may, means, ok, responses, rule_for};
+use super::inference::written::{arguments, written};
 use super::results::found;
-use super::written::{arguments, written};
 use super::{Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, FormatError};

@@ -21,7 +21,7 @@ pub(super) use records::{Interval, Records};
 pub(crate) use stated::{Resolutions, convert_alone};
 pub(crate) use uneven::has_coarse_ends;
 
-use super::meanings::Meanings;
+use super::inference::meanings::Meanings;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::factor;
 use crate::error::{ErrorKind, FormatError};

@@ -102,7 +102,8 @@ fn balances(rows: &mut [Record]) {
         rows.iter_mut().filter(|row| row.function() == Some("read") && row.outcome() == Some(Outcome::Ok))
     {
         let member = if row.some(Member::Result).is_some() { Member::Result } else { Member::Value };
-        if let Some(Datum::List(amounts)) = row.get(member).filter(|read| super::balances::are_balances(read))
+        if let Some(Datum::List(amounts)) =
+            row.get(member).filter(|read| super::inference::balances::are_balances(read))
         {
             let pairs = amounts
                 .iter()

@@ -7,11 +7,11 @@
 //! ends before the delete starts. Deletes are matched in the order of their ends, each with the write that ends first among those, which
 //! leaves the most choice to the others. That takes O(n log n).
 
-use super::super::answers::yes_or_no;
-use super::super::functions::{likely_verb, removes_keys};
 use super::super::{Op, Record};
 use crate::clock::Typed;
 use crate::names::{Member, Verb};
+use crate::usage::inference::answers::yes_or_no;
+use crate::usage::inference::functions::{likely_verb, removes_keys};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Datum, Function, Outcome};

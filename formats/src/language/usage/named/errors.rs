@@ -1,7 +1,7 @@
 //! What the errors and codes of systems say.
 
-use super::super::functions::plain;
 use crate::names;
+use crate::usage::inference::functions::plain;
 use crate::words::answers::{Tells, is_maybe, status, tells};
 use tribunal_history::history::{Datum, Outcome};
 

@@ -1,9 +1,9 @@
 //! What the fields are that have no standard meaning: arguments, keys and codes.
 
 use super::super::Field;
-use super::super::functions::plain;
 use super::types::Type;
 use crate::names::Member;
+use crate::usage::inference::functions::plain;
 use crate::words::answers::CODES;
 use crate::words::versions;
 use rustc_hash::FxHashMap;

@@ -1,7 +1,5 @@
 //! Reads an operation as one call of a type: its arguments, and its response.
 
-use super::super::answers::yes_or_no;
-use super::super::functions::plain;
 use super::super::zeros::is_zero;
 use super::calls::Reading;
 use super::errors::word;
@@ -10,6 +8,8 @@ use super::operation::Operation;
 use super::wrong_call;
 use crate::error::{Cause, FormatError};
 use crate::mapping::Meaning;
+use crate::usage::inference::answers::yes_or_no;
+use crate::usage::inference::functions::plain;
 use crate::words::answers::Tells;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};

@@ -1,8 +1,6 @@
 //! The fields of an operation, before it is known which call it is.
 
-use super::super::answers::{is_error, yes_or_no};
 use super::super::errors::{has_only_error, has_result, lacks_answer};
-use super::super::functions::plain;
 use super::super::{Field, Op, Record};
 use super::calls::Reading;
 use super::errors::{Status, blames_version};
@@ -14,6 +12,8 @@ use crate::error::FormatError;
 use crate::ledger::is_blank_error;
 use crate::mapping::{Mapping, Meaning};
 use crate::names::Member;
+use crate::usage::inference::answers::{is_error, yes_or_no};
+use crate::usage::inference::functions::plain;
 use crate::words::answers::{Tells, is_unexplained_status};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::{Datum, Outcome};

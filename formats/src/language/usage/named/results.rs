@@ -1,7 +1,5 @@
-//! Whether results are values or say something else. The rules are [those of registers](super::super::answers::old_values).
+//! Whether results are values or say something else. The rules are [those of registers](crate::usage::inference::answers::old_values).
 
-use super::super::answers::old_values::{Promise, Results, Returned, Stored};
-use super::super::answers::{as_recorded, is_built_of, means, of_error_words, rule_for, yes_or_no};
 use super::super::{Field, Record};
 use super::errors::word;
 use super::fields::place;
@@ -14,6 +12,10 @@ use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Meaning, Test};
 use crate::names::{Member, Verb};
+use crate::usage::inference::answers::old_values::{Promise, Results, Returned, Stored};
+use crate::usage::inference::answers::{
+    as_recorded, is_built_of, means, of_error_words, rule_for, yes_or_no,
+};
 use crate::words::answers::{Tells, as_result};
 use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};

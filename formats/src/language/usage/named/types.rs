@@ -1,10 +1,11 @@
 //! The data types that a history may be of: the built-in ones, and those that the user has defined.
 
-use super::super::{Op, Record, functions, keys};
+use super::super::{Op, Record, keys};
 use super::{fields, versions, wrong_call};
 use crate::error::{Cause, FormatError};
 use crate::format::ReadOptions;
 use crate::names::{Member, Verb};
+use crate::usage::inference::functions;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use std::fmt;

@@ -3,7 +3,6 @@
 //! On a read, `version` is the version that was there. On a write, people use it for the expected version or for the new one. The
 //! reads decide which, because they show a value with the version that its write names, or with a later one.
 
-use super::super::answers::{is_error, yes_or_no};
 use super::super::field::Name;
 use super::super::{Field, Record};
 use super::errors::{blames_version, error, error_blames_version, word};
@@ -12,6 +11,7 @@ use super::wrong_call;
 use crate::error::FormatError;
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::Member;
+use crate::usage::inference::answers::{is_error, yes_or_no};
 use crate::words::answers::Tells;
 use crate::words::versions::{EITHER, EXPECTED, TAGS, TOLD, is_expected_version, is_version, named};
 use rustc_hash::{FxHashMap, FxHashSet};

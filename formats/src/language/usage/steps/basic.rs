@@ -1,14 +1,15 @@
 //! The steps for a data type whose functions are those of [`Function`].
 
 use super::super::{
-    Op, Record, answers, appends, balances, calls, entries, errors, flags, functions, keys, pairs, responses,
-    results, retries, sample, start, swaps, workloads, zeros,
+    Op, Record, appends, calls, entries, errors, keys, pairs, responses, results, retries, start, swaps,
+    workloads, zeros,
 };
 use super::Steps;
 use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::Format;
 use crate::mapping::Hint;
 use crate::names::{Member, Verb};
+use crate::usage::inference::{answers, balances, flags, functions, sample};
 use tribunal_history::history::{Function, MadeUpTimes};
 use tribunal_history::spec::SpecKind;
 

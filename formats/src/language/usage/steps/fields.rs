@@ -1,13 +1,11 @@
 //! The steps for any data type: which field is what, who the clients are, and when each record happened.
 
-use super::super::{
-    answers, calls, clients, errors, failures, flags, members, order, pairs, results, sample, times, values,
-    vectors, zeros,
-};
+use super::super::{calls, clients, errors, failures, order, pairs, results, times, vectors, zeros};
 use super::Steps;
 use crate::error::FormatError;
 use crate::format::Format;
 use crate::names::Member;
+use crate::usage::inference::{answers, flags, members, sample, values};
 
 impl Steps<'_> {
     /// `arguments` are the names of fields that a data type of the user's has claimed.

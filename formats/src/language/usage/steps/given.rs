@@ -2,13 +2,13 @@
 
 use super::super::apply::{self, Recorded};
 use super::super::{
-    Op, Record, calls, clients, entries, frames, keys, missing, overlap, pairs, reshape, responses, retries,
-    values,
+    Op, Record, calls, clients, entries, frames, keys, overlap, pairs, reshape, responses, retries,
 };
 use super::Steps;
 use crate::error::FormatError;
 use crate::mapping::{Mapping, REQUEST, TXN};
 use crate::names::Member;
+use crate::usage::inference::{missing, values};
 use tribunal_history::history::{Datum, Function};
 
 impl Steps<'_> {

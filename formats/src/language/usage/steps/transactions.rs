@@ -1,12 +1,13 @@
 //! The steps that make transactions of rows of statements.
 
 use super::super::statements::{self, Transactions};
-use super::super::{Op, Record, calls, functions, keys, pairs, results};
+use super::super::{Op, Record, calls, keys, pairs, results};
 use super::Steps;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{Cause, ErrorKind, FormatError};
 use crate::mapping::{Mapping, TXN};
 use crate::names::{self, Verb};
+use crate::usage::inference::functions;
 use tribunal_history::advice::Remedy;
 use tribunal_history::history::Function;
 

@@ -5,7 +5,7 @@ use crate::clock::{Typed, is_never};
 use crate::mapping::{DURATION, Mapping};
 use crate::names::Member;
 use crate::usage::Record;
-use crate::usage::members::{open_names, operations};
+use crate::usage::inference::members::{open_names, operations};
 use crate::words::clock;
 use crate::words::fields::{Word, word};
 use tribunal_history::history::Datum;

@@ -1,9 +1,9 @@
 //! Which of the unused fields of a record are proposed for a standard field that it lacks, and in which order.
 
-use super::apply::{inside, locate};
-use super::zeros::reads;
-use super::{Field, Record};
 use crate::names::Member;
+use crate::usage::apply::{inside, locate};
+use crate::usage::zeros::reads;
+use crate::usage::{Field, Record};
 use rustc_hash::FxHashSet;
 use std::cmp::Reverse;
 use tribunal_history::history::Datum;

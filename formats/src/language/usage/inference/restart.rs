@@ -3,9 +3,9 @@
 //! The runs of such a file look like clients with several calls in flight. But those never list a call after
 //! a later one has begun and ended, whether they log at the start or at the end.
 
-use super::Record;
 use crate::clock::Typed;
 use crate::names::Member;
+use crate::usage::Record;
 use crate::words::fields::{Word, word};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
@@ -30,7 +30,7 @@ struct Run<'r> {
 }
 
 /// The lines at which the times start again. Empty unless that explains all steps back within a client.
-pub(super) fn lines(rows: &[Record]) -> Vec<u64> {
+pub(in crate::language::usage) fn lines(rows: &[Record]) -> Vec<u64> {
     let mut restarts = Vec::new();
     let mut run = Run::default();
     let mut previous: Option<Span> = None;

@@ -13,12 +13,13 @@
 //! A client that writes and reads in turn alternates too. So the two lines must also agree on their function
 //! and their key. The entries are only offered, and never applied.
 
-use super::apply::key_name;
-use super::zeros::is_zero;
-use super::{Record, functions, overlap};
+use super::functions;
 use crate::mapping::{Effect, Hint, Mapping, Rule, Test, last_part};
 use crate::names::units::words;
 use crate::names::{self, Member, Verb};
+use crate::usage::apply::key_name;
+use crate::usage::zeros::is_zero;
+use crate::usage::{Record, overlap};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, History, OpId, Outcome, Value};
 
@@ -80,7 +81,7 @@ fn is_mostly_paired(pairs: usize, singles: usize) -> bool {
 }
 
 /// The entries that make events of these records, which `given` has been applied to.
-pub(super) fn hint(rows: &[Record], given: &Mapping) -> Option<Hint> {
+pub(in crate::language::usage) fn hint(rows: &[Record], given: &Mapping) -> Option<Hint> {
     let rows = &rows[..rows.len().min(EXAMINED)];
     if rows.iter().any(|row| row.event() == Some(None) || row.some(Member::End).is_some()) {
         return None;

@@ -1,25 +1,28 @@
 //! The values that records write.
 
-use super::{Op, Record};
 use crate::names::{Member, Verb};
+use crate::usage::{Op, Record};
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Function};
 
 /// All values that were written anywhere.
-pub(super) fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
+pub(in crate::language::usage) fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
     arguments_of_updates(rows, ops).collect()
 }
 
 /// The same, as often as they were passed.
-pub(super) fn arguments_of_updates<'r>(rows: &'r [Record], ops: &[Op]) -> impl Iterator<Item = &'r Datum> {
+pub(in crate::language::usage) fn arguments_of_updates<'r>(
+    rows: &'r [Record],
+    ops: &[Op],
+) -> impl Iterator<Item = &'r Datum> {
     ops.iter().flat_map(|op| passed_by(&rows[op.call]))
 }
 
 /// The fields in which an update passes values.
-pub(super) const ARGUMENTS: [Member; 3] = [Member::Value, Member::Old, Member::New];
+pub(in crate::language::usage) const ARGUMENTS: [Member; 3] = [Member::Value, Member::Old, Member::New];
 
 /// Whether the arguments of a function are values of the store, and not amounts or modes.
-pub(super) fn passes_values(verb: Verb) -> bool {
+pub(in crate::language::usage) fn passes_values(verb: Verb) -> bool {
     let function = verb.function();
     !function.returns_value() && !function.is_sync() && function != Function::Inc
 }
@@ -37,7 +40,7 @@ pub(super) fn passed_by(row: &Record) -> impl Iterator<Item = &Datum> {
 }
 
 /// What a cas or a put-if-absent expects, and what it writes.
-pub(super) fn arguments(call: &Record) -> [Option<&Datum>; 2] {
+pub(in crate::language::usage) fn arguments(call: &Record) -> [Option<&Datum>; 2] {
     match (call.get(Member::Old), call.get(Member::Value).unwrap_or(&Datum::Null)) {
         (_, value) if call.verb() == Some(Verb::PutIfAbsent) => [Some(&Datum::Null), Some(value)],
         (Some(old), value) => [Some(old), call.get(Member::New).or(Some(value))],

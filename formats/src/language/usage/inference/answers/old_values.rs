@@ -254,7 +254,7 @@ impl<'r> Results<'r> {
     pub(crate) fn may_be_refusals(&self) -> bool {
         self.verb == Verb::PutIfAbsent
             && !self.are_in_value
-            && count(&self.all) < super::super::EXAMPLES as u64
+            && count(&self.all) < crate::usage::EXAMPLES as u64
             && self.all.iter().all(|result| *result.value == Datum::Null)
     }
 
@@ -357,7 +357,7 @@ impl<'r> Results<'r> {
             // Java's `putIfAbsent` may have found a 1 that the key began with.
             let are_ones = flags.iter().all(|result| *result.value == Datum::Int(1));
             let fits = self.promise == Promise::OldValue && are_ones && are_few(flags);
-            let choice = if fits && count(flags) < super::super::EXAMPLES as u64 {
+            let choice = if fits && count(flags) < crate::usage::EXAMPLES as u64 {
                 Choice::OLD
             } else {
                 Choice::NOT_OLD

@@ -1,20 +1,21 @@
 //! Standard fields that records lack, because they have them under unknown names. The values show which field is meant.
 
-use super::field::Field;
-use super::{Record, answers, candidates, functions, variants};
+use super::{answers, candidates, functions};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
 use crate::error::{Cause, ErrorKind, FormatError};
 use crate::ledger;
 use crate::mapping::{DURATION, Effect, Hint, Mapping, Place, Rule, TXN, Test};
 use crate::names::{self, Member, Verb};
+use crate::usage::field::Field;
+use crate::usage::{Record, variants};
 use crate::words::fields::{Word, word};
 use crate::words::may_be_key;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Finds the function and the type of event, if no record has them: the only field whose values are such words.
-pub(super) fn infer(rows: &[Record]) -> Vec<Assumption> {
+pub(in crate::language::usage) fn infer(rows: &[Record]) -> Vec<Assumption> {
     let mut found = Vec::new();
     let lacks = |member| rows.iter().all(|row| row.get(member).is_none());
     let (lacks_function, lacks_type) = (lacks(Member::F), lacks(Member::Type));
@@ -92,7 +93,10 @@ pub(crate) fn offer(mut error: FormatError, row: &Record, later: &[Record]) -> F
     let nested = unused().find_map(|field| nested_fields(field, row));
     match () {
         () if nested.is_some() => offers.extend(nested),
-        () if super::zeros::reads(row) && row.some(Member::Value).is_some() && !lacks(Member::Result) => {
+        () if crate::usage::zeros::reads(row)
+            && row.some(Member::Value).is_some()
+            && !lacks(Member::Result) =>
+        {
             offers.extend(without_argument(row));
         }
         () if lacks(Member::F) => wanted("f", &|value| is_name(value) || variants::variant(value).is_some()),

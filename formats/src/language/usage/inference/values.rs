@@ -9,13 +9,13 @@
 //! | a remark such as `addr` | the key | nothing else is, and reads return what was written under theirs |
 
 use super::written::passed_by;
-use super::zeros::reads;
-use super::{Field, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::risk::Risk;
 use crate::ledger::{is_blank_error, says_done};
 use crate::mapping::{Hint, Mapping, is_within};
 use crate::names::{self, Member};
+use crate::usage::zeros::reads;
+use crate::usage::{Field, Record};
 use crate::words::answers::{status, tells};
 use crate::words::fields::{Word, word};
 use crate::words::may_be_key;
@@ -24,7 +24,7 @@ use tribunal_history::history::Datum;
 
 /// Takes the meaning of their names from the fields that cannot have it. Returns whether that rests on what a
 /// [sample](super::sample) does not have: the order of each client's records, or the data inside objects.
-pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) -> bool {
+pub(in crate::language::usage) fn release_labels(rows: &mut [Record], given: &Mapping) -> bool {
     let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
     let mut types = rows.iter().filter_map(|row| row.field(Member::Type));
     let may_be_labels = types.all(|field| !field.is_placed && !is_type(&field.value));
@@ -83,14 +83,14 @@ fn are_stages(rows: &[Record]) -> bool {
             return false;
         }
         if reads(row) {
-            *has_results.entry(stage).or_default() |= super::errors::has_result(row);
+            *has_results.entry(stage).or_default() |= crate::usage::errors::has_result(row);
         }
     }
     seen.len() < rows.len() && !has_results.is_empty() && has_results.values().all(|&has| has)
 }
 
 /// Takes the field for the value as an object of arguments, if it is one.
-pub(super) fn arguments_in_value(rows: &[Record], known: &Mapping) -> Option<Assumption> {
+pub(in crate::language::usage) fn arguments_in_value(rows: &[Record], known: &Mapping) -> Option<Assumption> {
     // The user's mapping may have taken another argument out of it, or one of these two.
     let is_object = |field: &&Field| {
         let is_opened = field.is_placed && field.member.is_none();
@@ -146,7 +146,7 @@ pub(super) fn arguments_in_value(rows: &[Record], known: &Mapping) -> Option<Ass
 }
 
 /// Keeps an object as the result, if the mapping takes only a flag or the like out of it.
-pub(super) fn rest_of_result(rows: &[Record], known: &Mapping) -> Option<Assumption> {
+pub(in crate::language::usage) fn rest_of_result(rows: &[Record], known: &Mapping) -> Option<Assumption> {
     let is_opened = |field: &&Field| {
         field.is_placed && field.member.is_none() && Member::called(&field.name) == Some(Member::Result)
     };
@@ -167,7 +167,11 @@ pub(super) fn rest_of_result(rows: &[Record], known: &Mapping) -> Option<Assumpt
 }
 
 /// Takes the field for results as the status, if it is one.
-pub(super) fn status_in_result(rows: &[Record], known: &Mapping, initial: &[Datum]) -> Option<Assumption> {
+pub(in crate::language::usage) fn status_in_result(
+    rows: &[Record],
+    known: &Mapping,
+    initial: &[Datum],
+) -> Option<Assumption> {
     let results = || rows.iter().filter_map(|row| Some((row, row.field(Member::Result)?)));
     let is_success =
         |value: &Datum| ![Datum::Null, Datum::text("")].contains(value) && says_done("status", value);
@@ -232,7 +236,7 @@ fn is_status(value: &Datum) -> bool {
 }
 
 /// Takes a remark as the key, if operations have none.
-pub(super) fn remark_as_key(rows: &[Record]) -> Option<Assumption> {
+pub(in crate::language::usage) fn remark_as_key(rows: &[Record]) -> Option<Assumption> {
     let operations = || rows.iter().filter(|row| row.function().is_some());
     let name = &*operations().next()?.open_fields().find(|field| may_be_key(&field.name))?.name;
 

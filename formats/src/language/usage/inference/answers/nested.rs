@@ -1,7 +1,5 @@
 //! Finds the previous value inside the result of an update, as in `{"prev_kv":{"key":"a","value":2}}`.
 
-use super::super::apply::inside;
-use super::super::{Op, Record};
 use super::{may, means, reply, responses, rule_for};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
@@ -9,7 +7,9 @@ use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Test};
 use crate::names::Member;
 use crate::names::units::words;
-use crate::usage::written::written;
+use crate::usage::apply::inside;
+use crate::usage::inference::written::written;
+use crate::usage::{Op, Record};
 use crate::words::fields::{Word, word};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::Answer;

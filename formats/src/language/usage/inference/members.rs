@@ -1,11 +1,11 @@
 //! Infers which fields are standard ones under other names, and which identify objects.
 
-use super::Record;
-use super::errors::has_result;
-use super::zeros::reads;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
+use crate::usage::Record;
+use crate::usage::errors::has_result;
+use crate::usage::zeros::reads;
 
 use crate::mapping::{Hint, Mapping};
 use crate::names::Member;
@@ -16,7 +16,7 @@ use tribunal_history::history::Datum;
 
 /// Without a commit, `start_ts` is no timestamp of a transaction. Nor is a `clock` a vector clock unless it is an object, or
 /// `"returned":true` an end.
-pub(super) fn release_stamps(rows: &mut [Record]) {
+pub(in crate::language::usage) fn release_stamps(rows: &mut [Record]) {
     let has_commits = rows.iter().any(|row| row.get(Member::CommitTs).is_some());
     for field in rows.iter_mut().flat_map(|row| &mut row.fields).filter(|field| !field.is_placed) {
         let is_vector = matches!(field.value, Datum::Map(_));
@@ -31,7 +31,7 @@ pub(super) fn release_stamps(rows: &mut [Record]) {
 }
 
 /// The standard fields that are known under other names.
-pub(super) fn synonyms(rows: &[Record], known: &Mapping) -> Assumption {
+pub(in crate::language::usage) fn synonyms(rows: &[Record], known: &Mapping) -> Assumption {
     let mut seen = FxHashSet::default();
     let mut names: Vec<(Member, &str)> = (rows.iter().flat_map(|row| &row.fields))
         .filter(|field| !field.is_placed)
@@ -55,7 +55,10 @@ pub(super) fn synonyms(rows: &[Record], known: &Mapping) -> Assumption {
 }
 
 /// The names of the fields that have no meaning yet, and are no arguments of the user's data type.
-pub(super) fn open_names<'r>(rows: &'r [Record], arguments: &[&str]) -> impl Iterator<Item = &'r str> {
+pub(in crate::language::usage) fn open_names<'r>(
+    rows: &'r [Record],
+    arguments: &[&str],
+) -> impl Iterator<Item = &'r str> {
     let names: FxHashSet<&str> =
         operations(rows).flat_map(Record::open_fields).map(|field| &*field.name).collect();
     BTreeSet::from_iter(names)
@@ -63,12 +66,16 @@ pub(super) fn open_names<'r>(rows: &'r [Record], arguments: &[&str]) -> impl Ite
         .filter(|name| !arguments.contains(&&*super::functions::plain(name)))
 }
 
-pub(super) fn operations(rows: &[Record]) -> impl Iterator<Item = &Record> + Clone {
+pub(in crate::language::usage) fn operations(rows: &[Record]) -> impl Iterator<Item = &Record> + Clone {
     rows.iter().filter(|row| row.is_operation())
 }
 
 /// Makes the fields that identify an object a part of its key. Those named in `arguments` belong to the user's data type.
-pub(super) fn key_parts(rows: &[Record], known: &Mapping, arguments: &[&str]) -> Option<Assumption> {
+pub(in crate::language::usage) fn key_parts(
+    rows: &[Record],
+    known: &Mapping,
+    arguments: &[&str],
+) -> Option<Assumption> {
     let names = open_names(rows, arguments).filter(|name| word(name) == Some(Word::Object));
     let names: Vec<&str> = names.filter(|name| tells_objects_apart(rows, name)).collect();
     let mut placed = rows.iter().flat_map(|row| &row.fields).filter(|field| field.is_placed);
@@ -132,7 +139,7 @@ fn tells_objects_apart(rows: &[Record], name: &str) -> bool {
 }
 
 /// Clocks may start anywhere. Java's `nanoTime` may be negative. Returns whether the times were moved.
-pub(super) fn from_zero(rows: &mut [Record], notes: &mut Vec<String>) -> bool {
+pub(in crate::language::usage) fn from_zero(rows: &mut [Record], notes: &mut Vec<String>) -> bool {
     const TIMES: [Member; 4] = [Member::Start, Member::End, Member::Time, Member::Until];
     let times = rows.iter().flat_map(|row| TIMES.iter().filter_map(|&member| row.get(member)));
     let least = times.filter_map(|time| if let Datum::Int(time) = time { Some(*time) } else { None }).min();
@@ -149,6 +156,6 @@ pub(super) fn from_zero(rows: &mut [Record], notes: &mut Vec<String>) -> bool {
 }
 
 /// Whether a name that is not a member's name suggests a time or a duration.
-pub(super) fn is_time(name: &str) -> bool {
+pub(in crate::language::usage) fn is_time(name: &str) -> bool {
     matches!(word(name), Some(Word::Clock(..) | Word::Lasts))
 }

@@ -1,18 +1,18 @@
 //! What the reads of a bank return: an integer for each account. Rows, pairs and wrapped objects need a rule with `take`.
 
-use super::apply::{by_key, inside, key_name};
-use super::{Record, keys};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::{Member, Verb};
+use crate::usage::apply::{by_key, inside, key_name};
+use crate::usage::{Record, keys};
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Function, Outcome};
 
 /// The accounts that transfers name.
-pub(super) type Accounts = BTreeSet<Box<str>>;
+pub(in crate::language::usage) type Accounts = BTreeSet<Box<str>>;
 
-pub(super) fn accounts(rows: &[Record]) -> Accounts {
+pub(in crate::language::usage) fn accounts(rows: &[Record]) -> Accounts {
     let transfers =
         rows.iter().filter(|row| row.function() == Some("transfer")).filter_map(|row| row.get(Member::Value));
     transfers
@@ -48,7 +48,7 @@ fn reads(rows: &[Record]) -> impl Iterator<Item = (&Record, &Datum)> {
 }
 
 /// Whether a value has an amount for each account, by its name or its number. Jepsen records null for a row that is missing.
-pub(super) fn are_balances(value: &Datum) -> bool {
+pub(in crate::language::usage) fn are_balances(value: &Datum) -> bool {
     let is_amount = |value: &Datum| matches!(value, Datum::Int(_) | Datum::Null);
     match value {
         Datum::Map(accounts) => accounts.iter().all(|account| is_amount(&account.1)),
@@ -58,7 +58,7 @@ pub(super) fn are_balances(value: &Datum) -> bool {
 }
 
 /// The rules for the results that hold their balances in only one way.
-pub(super) fn infer(rows: &[Record], accounts: &Accounts) -> Assumption {
+pub(in crate::language::usage) fn infer(rows: &[Record], accounts: &Accounts) -> Assumption {
     let only = |(row, result)| {
         <[Effect; 1]>::try_from(ways(result, accounts)).ok().map(|[then]| (Record::function(row), then))
     };
@@ -73,7 +73,11 @@ pub(super) fn infer(rows: &[Record], accounts: &Accounts) -> Assumption {
 ///
 /// # Errors
 /// If one does not. The error has a rule for each way to find them in it.
-pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Result<(), FormatError> {
+pub(in crate::language::usage) fn confirm(
+    rows: &[Record],
+    accounts: &Accounts,
+    file: &str,
+) -> Result<(), FormatError> {
     let Some((row, result)) = odd_reads(rows).next().or_else(|| read_of_no_account(rows, accounts)) else {
         return Ok(());
     };

@@ -1,14 +1,14 @@
 //! Infers outcomes from statuses and errors.
 
-use super::super::errors::{error, has_only_error};
-use super::super::zeros::{is_zero, reads};
-use super::super::{Field, Op, Record};
 use super::{Rules, may, outcome, responses, rule_for};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{self, Member, Verb};
+use crate::usage::errors::{error, has_only_error};
+use crate::usage::zeros::{is_zero, reads};
+use crate::usage::{Field, Op, Record};
 use crate::words::answers::{Tells, error_tells, status, tells};
 use crate::words::fields::{Word, word};
 use std::collections::{BTreeMap, BTreeSet};

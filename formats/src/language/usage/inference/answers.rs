@@ -12,22 +12,24 @@
 //! What no rule explains is left over, and the [ledger](crate::ledger) decides about it.
 
 mod nested;
-pub(super) mod old_values;
+pub(in crate::language::usage) mod old_values;
 mod previous;
 mod results;
 mod statuses;
 
-pub(super) use crate::words::answers::{is_error, yes_or_no};
-pub(super) use nested::of_nested_previous;
-pub(super) use results::{of_error_words, of_results};
-pub(super) use statuses::{coded, of_outcomes, of_refusing_errors, of_refusing_words, of_unclear_statuses};
+pub(in crate::language::usage) use crate::words::answers::{is_error, yes_or_no};
+pub(in crate::language::usage) use nested::of_nested_previous;
+pub(in crate::language::usage) use results::{of_error_words, of_results};
+pub(in crate::language::usage) use statuses::{
+    coded, of_outcomes, of_refusing_errors, of_refusing_words, of_unclear_statuses,
+};
 
 use crate::assumption::{Assumption, AssumptionKind};
 
 use super::written::written;
-use super::{Field, Op, Record};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::language::risk::Risk;
+use crate::usage::{Field, Op, Record};
 
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb, local};
@@ -40,12 +42,12 @@ use tribunal_history::spec::{Answer, answers};
 const LISTED: usize = 8;
 
 /// Whether a text describes the outcome of a call.
-pub(super) fn tells_of(text: &str) -> bool {
+pub(in crate::language::usage) fn tells_of(text: &str) -> bool {
     tells(text).is_some()
 }
 
 /// Whether appends could have built a string, because one of the strings that were passed begins it.
-pub(super) fn is_built_of(value: &Datum, is_passed: &dyn Fn(&Datum) -> bool) -> bool {
+pub(in crate::language::usage) fn is_built_of(value: &Datum, is_passed: &dyn Fn(&Datum) -> bool) -> bool {
     let Datum::Text(text) = value else { return false };
     tells(text).is_some()
         && text.char_indices().skip(1).take(64).any(|(at, _)| is_passed(&Datum::text(&text[..at])))
@@ -118,7 +120,7 @@ impl<'r> Functions<'r> {
 
 /// The doubt about results that inference has replaced. Whoever writes tribunal's header knows how to say
 /// null, so these may be what a store has really returned.
-pub(super) fn as_recorded<'r>(
+pub(in crate::language::usage) fn as_recorded<'r>(
     replaced: impl IntoIterator<Item = (&'r Record, &'r Field)>,
 ) -> Option<Assumption> {
     let replaced: Vec<(&Record, &Field)> = replaced.into_iter().collect();
@@ -141,7 +143,7 @@ pub(super) fn as_recorded<'r>(
 }
 
 /// A rule for the functions of some records. It has their recorded names, so that a user's mapping can have it too.
-pub(super) fn rule_for<'r>(
+pub(in crate::language::usage) fn rule_for<'r>(
     rows: impl IntoIterator<Item = &'r Record>,
     path: &str,
     test: Test,
@@ -152,30 +154,30 @@ pub(super) fn rule_for<'r>(
     Rule { when: vec![(Member::F.name().into(), functions), (path.into(), test)], then }
 }
 
-pub(super) fn outcome(outcome: Outcome) -> Effect {
+pub(in crate::language::usage) fn outcome(outcome: Outcome) -> Effect {
     Effect { outcome: Some(outcome.name()), ..Effect::default() }
 }
 
-pub(super) fn ok(yes: bool) -> Effect {
+pub(in crate::language::usage) fn ok(yes: bool) -> Effect {
     Effect { ok: Some(yes), ..Effect::default() }
 }
 
-pub(super) fn means(meaning: Meaning) -> Effect {
+pub(in crate::language::usage) fn means(meaning: Meaning) -> Effect {
     Effect { result: Some(meaning), ..Effect::default() }
 }
 
-pub(super) fn may(verb: Verb, answer: Answer) -> bool {
+pub(in crate::language::usage) fn may(verb: Verb, answer: Answer) -> bool {
     answers(verb.function()).contains(&answer) && verb != Verb::Drain
 }
 
 /// The responses of operations with a known function: the invocation, the response, and the function.
-pub(super) fn responses<'r>(
+pub(in crate::language::usage) fn responses<'r>(
     rows: &'r [Record],
     ops: &'r [Op],
 ) -> impl Iterator<Item = (&'r Record, &'r Record, Verb)> + Clone {
     ops.iter().filter_map(|op| {
         let call = &rows[op.call];
-        let verb = if super::keys::has_steps(call) { Verb::Is(Function::Txn) } else { call.verb()? };
+        let verb = if crate::usage::keys::has_steps(call) { Verb::Is(Function::Txn) } else { call.verb()? };
         Some((call, &rows[op.answer?], verb))
     })
 }
@@ -212,7 +214,7 @@ pub(super) fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'
 
 /// The rules for results that are objects, as the clients of databases return them. `initial` are values
 /// although nobody wrote them.
-pub(super) fn of_objects(
+pub(in crate::language::usage) fn of_objects(
     rows: &[Record],
     ops: &[Op],
     has_header: bool,
@@ -272,7 +274,7 @@ pub(super) fn of_objects(
 }
 
 /// The rules for Redis' blocking pops, which return the name of the list with the value.
-pub(super) fn of_blocking_pops(rows: &[Record]) -> Assumption {
+pub(in crate::language::usage) fn of_blocking_pops(rows: &[Record]) -> Assumption {
     let mut rules = Rules::default();
     let pops = |row: &&Record| {
         row.recorded().is_some_and(|name| ["blpop", "brpop"].iter().any(|pop| name.eq_ignore_ascii_case(pop)))
@@ -292,7 +294,7 @@ pub(super) fn of_blocking_pops(rows: &[Record]) -> Assumption {
 ///
 /// # Errors
 /// If two on one key say nothing about how they went.
-pub(super) fn of_creates(
+pub(in crate::language::usage) fn of_creates(
     rows: &[Record],
     ops: &[Op],
     file: &str,
@@ -350,7 +352,7 @@ fn come_first(creates: &[&Record], rows: &[Record]) -> bool {
         && rows.iter().all(|row| {
             let create = by_key.get(&row.get(Member::Key));
             create.is_none_or(|&create| {
-                std::ptr::eq(create, row) || precedes(create, row) || super::zeros::reads(row)
+                std::ptr::eq(create, row) || precedes(create, row) || crate::usage::zeros::reads(row)
             })
         })
 }
@@ -359,7 +361,11 @@ fn come_first(creates: &[&Record], rows: &[Record]) -> bool {
 ///
 /// # Errors
 /// If all return lists, and not only the rows of one column.
-pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<(), FormatError> {
+pub(in crate::language::usage) fn refuse_batches(
+    rows: &[Record],
+    ops: &[Op],
+    file: &str,
+) -> Result<(), FormatError> {
     let removals = responses(rows, ops)
         .filter(|(.., verb)| matches!(verb, Verb::Is(Function::Dequeue | Function::Pop | Function::Poll)));
     let mut results = removals.filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?)));
@@ -390,19 +396,20 @@ pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<
         .hints([Hint::rule("it is a batch", rule)]))
 }
 
-pub(super) fn quoted_numbers(
+pub(in crate::language::usage) fn quoted_numbers(
     rows: &[Record],
     ops: &[Op],
     has_header: bool,
     initial: &[Datum],
 ) -> Option<Assumption> {
-    if !quotes_numbers(rows, ops) || initial.iter().any(|value| super::spelled_number(value).is_some()) {
+    if !quotes_numbers(rows, ops) || initial.iter().any(|value| crate::usage::spelled_number(value).is_some())
+    {
         return None;
     }
 
     let note = "numbers were written, and read back as strings: these count as the same, unless [read] has quoted_numbers = false";
     let (_, first, _) = responses(rows, ops)
-        .find(|&(_, row, verb)| may(verb, Answer::Value) && super::zeros::result(row).is_some())?;
+        .find(|&(_, row, verb)| may(verb, Answer::Value) && crate::usage::zeros::result(row).is_some())?;
     Some(crate::numerals::assumption(first.line, has_header).noted(note))
 }
 
@@ -412,7 +419,7 @@ fn quotes_numbers(rows: &[Record], ops: &[Op]) -> bool {
         .filter(|&(_, row, verb)| may(verb, Answer::Value) && row.outcome() == Some(Outcome::Ok));
     let mut read =
         reads.filter_map(|(_, row, _)| row.some(Member::Result).or(row.some(Member::Value))).peekable();
-    if read.peek().is_none() || !read.all(|value| super::spelled_number(value).is_some()) {
+    if read.peek().is_none() || !read.all(|value| crate::usage::spelled_number(value).is_some()) {
         return false;
     }
     let known = written(rows, ops);

@@ -1,6 +1,5 @@
 //! The rules for updates that return the value that they found. [`old_values`] decides which do.
 
-use super::super::{Field, Op, Record};
 use super::old_values::{self, Choice, Promise, Results, Returned, Stored};
 use super::{Functions, Rules, as_recorded, means, ok, outcome, reply, responses};
 use crate::assumption::{Assumption, AssumptionKind};
@@ -9,6 +8,7 @@ use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
+use crate::usage::{Field, Op, Record};
 use crate::words::answers::{Tells, tells};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -106,7 +106,7 @@ fn is_void_write(responses: &[Response<'_>]) -> bool {
         matches!(verb, Verb::Is(Function::Write | Function::Put))
             && row.get(Member::Result) == Some(&Datum::Null)
     };
-    responses.len() >= super::super::EXAMPLES && responses.iter().all(returns_null)
+    responses.len() >= crate::usage::EXAMPLES && responses.iter().all(returns_null)
 }
 
 impl<'r> Update<'r> {

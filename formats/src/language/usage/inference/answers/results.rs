@@ -1,7 +1,6 @@
 //! Infers what the results of each function mean, from all of them together. Where they fit two meanings, it asks.
 
 use super::super::functions::plain;
-use super::super::{Field, Op, Record};
 use super::old_values::Stored;
 use super::previous::{self, Update};
 use super::{
@@ -14,14 +13,15 @@ use crate::ledger::{Question, question};
 use crate::mapping::{Effect, Hint, Meaning, Test, Warning};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::usage::written::arguments_of_updates;
+use crate::usage::inference::written::arguments_of_updates;
+use crate::usage::{Field, Op, Record};
 use crate::words::answers::{Tells, as_result, may_be_void, tells, yes_or_no};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
 /// A result that is the same this many times, and never another, says nothing about any one operation.
-const CONSTANT: usize = super::super::EXAMPLES;
+const CONSTANT: usize = crate::usage::EXAMPLES;
 
 /// The result of an operation.
 #[derive(Clone, Copy)]

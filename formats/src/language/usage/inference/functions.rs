@@ -1,8 +1,8 @@
 //! Finds the container that functions belong to: `put` and `take` belong to a queue, `put` and `get` to a store.
 
-use super::{Field, Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
-pub(super) use crate::words::plain;
+use crate::usage::{Field, Op, Record};
+pub(in crate::language::usage) use crate::words::plain;
 
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
@@ -83,14 +83,14 @@ pub(crate) fn is_known(name: &str) -> bool {
     let is_call =
         |kind: &SpecKind| kind.definition().is_some_and(|of| of.calls().any(|call| call.is_called(&word)));
     Verb::called(name).is_some()
-        || super::statements::marker(name).is_some()
+        || crate::usage::statements::marker(name).is_some()
         || [IN, OUT].iter().any(|words| words.contains(&&*word))
         || OTHERS.iter().any(|other| other.0 == word)
         || SpecKind::NAMED.iter().any(is_call)
 }
 
 /// What the function of a record is by its name alone, before functions are inferred.
-pub(super) fn likely_verb(row: &Record) -> Option<Verb> {
+pub(in crate::language::usage) fn likely_verb(row: &Record) -> Option<Verb> {
     likely_meaning(row.function()?)
 }
 
@@ -112,7 +112,12 @@ pub(super) fn gives_back(name: &str) -> bool {
 }
 
 /// The standard names of the functions that the mapping has not renamed. `in_company` lets the other functions decide, too.
-pub(super) fn infer(rows: &[Record], ops: &[Op], spec: Option<&str>, in_company: bool) -> Assumption {
+pub(in crate::language::usage) fn infer(
+    rows: &[Record],
+    ops: &[Op],
+    spec: Option<&str>,
+    in_company: bool,
+) -> Assumption {
     let all: BTreeSet<&str> = ops.iter().filter_map(|op| rows[op.call].function()).collect();
     let answered =
         || ops.iter().any(|op| op.answer.is_some_and(|answer| says_yes_or_no(&rows[op.call], &rows[answer])));
@@ -146,7 +151,7 @@ pub(super) fn infer(rows: &[Record], ops: &[Op], spec: Option<&str>, in_company:
 }
 
 /// Whether the other functions make `remove` a delete, and not that of a queue or a set.
-pub(super) fn removes_keys(rows: &[Record], ops: &[Op]) -> bool {
+pub(in crate::language::usage) fn removes_keys(rows: &[Record], ops: &[Op]) -> bool {
     let all: BTreeSet<&str> = ops.iter().filter_map(|op| rows[op.call].function()).collect();
     let meant = meanings(&all.into_iter().map(plain).collect(), None, &|| false);
     meant.get("remove") == Some(&Verb::Delete.name()) && !is_of_idle_set(rows, ops)
@@ -161,7 +166,7 @@ fn is_of_idle_set(rows: &[Record], ops: &[Op]) -> bool {
 }
 
 /// The doubts about the results of `replace` and `remove`, which mean more to a map than to a register.
-pub(super) fn may_be_of_map(rows: &[Record], ops: &[Op]) -> Vec<Assumption> {
+pub(in crate::language::usage) fn may_be_of_map(rows: &[Record], ops: &[Op]) -> Vec<Assumption> {
     let mut doubts: BTreeMap<&str, Assumption> = BTreeMap::new();
     for op in ops {
         let (call, Some(response)) = (&rows[op.call], op.answer.map(|at| &rows[at])) else { continue };
@@ -228,7 +233,7 @@ fn says_yes_or_no(call: &Record, answer: &Record) -> bool {
 }
 
 /// Whether these functions are left to the data types of [`SpecKind::ALL`].
-pub(super) fn have_a_type(names: &BTreeSet<String>, spec: Option<&str>) -> bool {
+pub(in crate::language::usage) fn have_a_type(names: &BTreeSet<String>, spec: Option<&str>) -> bool {
     // Tribunal's own names keep their meaning. If they belong to two types, that stays an error.
     if names.iter().all(|name| Function::from_name(name).is_some_and(|function| function != Function::Expire))
     {

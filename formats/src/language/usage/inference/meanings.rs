@@ -3,12 +3,12 @@
 //! Its fields are private, so nothing is added to it except by an [`Assumption`]. A step of inference gets the records to look at,
 //! and not to change. Under `infer = false`, no such step runs.
 
-use super::Record;
-use super::apply::{self, Recorded};
 use crate::assumption::Assumption;
 use crate::error::FormatError;
 use crate::format::ReadOptions;
 use crate::mapping::Mapping;
+use crate::usage::Record;
+use crate::usage::apply::{self, Recorded};
 
 pub(crate) struct Meanings {
     /// The user's entries, and those of the assumptions.
@@ -21,7 +21,7 @@ pub(crate) struct Meanings {
 
 impl Meanings {
     /// `is_exact` means that the recorder writes only standard words.
-    pub(super) fn new(options: &ReadOptions, is_exact: bool) -> Self {
+    pub(in crate::language::usage) fn new(options: &ReadOptions, is_exact: bool) -> Self {
         let mut mapping = Mapping { keyed: options.keyed, ..options.mapping.clone() };
         mapping.is_complete |= is_exact;
         let infers = !mapping.is_complete && !options.surveys_names() && !options.takes_any_call();
@@ -36,13 +36,16 @@ impl Meanings {
         &self.assumptions
     }
 
-    pub(super) fn infers(&self) -> bool {
+    pub(in crate::language::usage) fn infers(&self) -> bool {
         self.infers
     }
 
     /// Runs a step of inference, and applies what it assumes.
-    pub(super) fn infer<A>(&mut self, rows: &mut [Record], step: impl FnOnce(&[Record], &Mapping) -> A)
-    where
+    pub(in crate::language::usage) fn infer<A>(
+        &mut self,
+        rows: &mut [Record],
+        step: impl FnOnce(&[Record], &Mapping) -> A,
+    ) where
         A: IntoIterator<Item = Assumption>,
     {
         if self.infers {
@@ -51,7 +54,7 @@ impl Meanings {
     }
 
     /// The same, for a step that asks if the records fit two meanings equally well.
-    pub(super) fn try_infer<A>(
+    pub(in crate::language::usage) fn try_infer<A>(
         &mut self,
         rows: &mut [Record],
         step: impl FnOnce(&[Record]) -> Result<A, FormatError>,
@@ -66,7 +69,7 @@ impl Meanings {
     }
 
     /// Applies an assumption to the records, and lists it.
-    pub(super) fn assume(&mut self, rows: &mut [Record], assumption: Assumption) {
+    pub(in crate::language::usage) fn assume(&mut self, rows: &mut [Record], assumption: Assumption) {
         let entries = &assumption.taken.mapping;
         if self.is_surveyed {
             let others = assumption.others.iter().flat_map(|other| &other.hint.mapping.rules);
@@ -87,7 +90,7 @@ impl Meanings {
     }
 
     /// Lists an assumption that the scanner, the clock or the vocabulary of a data type applies.
-    pub(super) fn list(&mut self, assumption: Assumption) {
+    pub(in crate::language::usage) fn list(&mut self, assumption: Assumption) {
         if assumption.taken.mapping == Mapping::default()
             && assumption.taken.option.is_none()
             && assumption.note.is_none()

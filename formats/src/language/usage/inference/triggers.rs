@@ -2,8 +2,8 @@
 //!
 //! Every operation is looked at, so that the position of a record never changes its meaning.
 
-use super::apply::{inside, key_name};
 use crate::error::ErrorKind;
+use crate::usage::apply::{inside, key_name};
 use crate::words::answers::as_result;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
@@ -25,7 +25,7 @@ pub(crate) fn could_tell_more(history: Result<&History, &ErrorKind>) -> bool {
                 || is_of_elements(history)
                 || returns_bits(history)
                 || reads_no_account(history)
-                || super::come_in_twos(history)
+                || crate::usage::come_in_twos(history)
         }
     }
 }
@@ -86,7 +86,7 @@ pub(crate) fn returns_words(history: &History, has_header: bool) -> bool {
         written(history, &[Write, Put, Enqueue, Push, Insert]).for_each(|value| _ = words.remove(&value));
     }
     words.into_iter().any(|word| values.get(word).is_some_and(|word| as_result(&word, has_header).is_some()))
-        || !has_header && super::named::has_odd_results(history)
+        || !has_header && crate::usage::named::has_odd_results(history)
 }
 
 /// Whether reads return something else than what was written: an object for nothing, a quoted number, the elements of a set, a value

@@ -1,4 +1,4 @@
-//! Inference on the examples of each class of records, in place of all [repeats](super::repeats).
+//! Inference on the examples of each class of records, in place of all [repeats](crate::usage::repeats).
 //!
 //! The result is the same as on all records, because each step is of one of these kinds:
 //!
@@ -6,23 +6,23 @@
 //! | --- | --- |
 //! | asks whether some, all or the first records have a field, a word or a sort of data | gets the same answer, because each class has its first records there |
 //! | counts records | adds their [weights](Record::weight) |
-//! | decides about [times](super::times) | gets the columns of all records |
+//! | decides about [times](crate::usage::times) | gets the columns of all records |
 //! | compares the data of records, or adds or moves records | is ruled out by [`fits_options`], [`fits_fields`], [`fits_type`], [`fits_operations`] and [`fits_results`] |
 //! | drops records, or joins retries | drops their repeats too; the attempts of a request are never repeats |
 //! | changes data | is found out by [`Sampling::finish`] |
 //!
 //! If it is ruled out or found out, and after an error, the repeats are restored and inference begins again. A new step must fit this table.
 
-use super::field::Layouts;
-use super::repeats::{Entry, Hole, Repeats};
-use super::times::{Interval, Records};
-use super::{Field, Op, Record, Usage, named, statements, variants};
 use crate::format::Format;
 use crate::json::Token;
 use crate::mapping::{Mapping, Meaning, REQUEST, TXN, is_within, last_part};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::templates::{Role, Shape, is_word};
+use crate::usage::field::Layouts;
+use crate::usage::repeats::{Entry, Hole, Repeats};
+use crate::usage::times::{Interval, Records};
+use crate::usage::{Field, Op, Record, Usage, named, statements, variants};
 use crate::words;
 use rustc_hash::FxHashSet;
 use std::sync::Arc;
@@ -30,7 +30,7 @@ use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 
 /// Follows the steps, to know whether the whole records still stand for all.
-pub(super) struct Sampling {
+pub(in crate::language::usage) struct Sampling {
     repeats: Arc<Repeats>,
     /// The converted times of all records.
     intervals: Vec<Interval>,
@@ -39,17 +39,17 @@ pub(super) struct Sampling {
 }
 
 impl Sampling {
-    pub(super) fn new(repeats: Arc<Repeats>) -> Self {
+    pub(in crate::language::usage) fn new(repeats: Arc<Repeats>) -> Self {
         Self { holds: repeats.count() > 0, repeats, intervals: Vec::new() }
     }
 
     /// Gives the sample up unless a condition holds.
-    pub(super) fn require(&mut self, condition: impl FnOnce() -> bool) {
+    pub(in crate::language::usage) fn require(&mut self, condition: impl FnOnce() -> bool) {
         self.holds = self.holds && condition();
     }
 
     /// Leaves out the repeats of the models that a step has left out.
-    pub(super) fn follow(&mut self, rows: &mut [Record]) {
+    pub(in crate::language::usage) fn follow(&mut self, rows: &mut [Record]) {
         self.require(|| rows.is_sorted_by(|one, next| one.place < next.place));
         if !self.holds {
             self.repeats = Arc::default();
@@ -64,12 +64,16 @@ impl Sampling {
     }
 
     /// All records, for the conversion of their times.
-    pub(super) fn records<'r>(&'r mut self, rows: &'r mut [Record]) -> Records<'r> {
+    pub(in crate::language::usage) fn records<'r>(&'r mut self, rows: &'r mut [Record]) -> Records<'r> {
         Records { rows, repeats: &self.repeats, intervals: &mut self.intervals }
     }
 
     /// `rows` are the whole records in their standard form.
-    pub(super) fn finish(&mut self, rows: &[Record], mapping: &Mapping) -> Option<Sample> {
+    pub(in crate::language::usage) fn finish(
+        &mut self,
+        rows: &[Record],
+        mapping: &Mapping,
+    ) -> Option<Sample> {
         if !self.holds {
             return None;
         }
@@ -135,7 +139,10 @@ impl Sample {
 }
 
 /// The whole records with their weights, and the others. `None` if it is already clear that all are needed, or little would be saved.
-pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, Arc<Repeats>)> {
+pub(in crate::language::usage) fn draw(
+    usage: &Usage,
+    source: &Source<'_>,
+) -> Option<(Vec<Record>, Arc<Repeats>)> {
     let Usage { rows, repeats, .. } = usage;
     let mapping = &source.options.mapping;
     if repeats.count() <= rows.len() || !fits_options(source) {
@@ -205,7 +212,7 @@ fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
 }
 
 /// Whether the data of records with standard fields cannot make them those of transactions, a map or an ordered set.
-pub(super) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool {
+pub(in crate::language::usage) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool {
     rows.iter().all(|row| row.function().and_then(statements::marker).is_none())
         && spec != Some(SpecKind::Set.name())
         && !named::deletes_have_results(rows, ops)
@@ -213,13 +220,13 @@ pub(super) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool
 
 /// Whether the results of records with standard functions are understood without a look at the data of others.
 /// A read may return an object, as long as [`fits_results`] holds later.
-pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool {
+pub(in crate::language::usage) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool {
     use Function::{Append, Call, Cas, Echo, Transfer, Txn};
 
     // Another value than the argument is a result.
     let repeats_argument = |op: &Op| {
         let (call, value) = (&rows[op.call], op.answer.and_then(|at| rows[at].get(Member::Value)));
-        super::zeros::reads(call) || value.is_none_or(is_word) || value == call.get(Member::Value)
+        crate::usage::zeros::reads(call) || value.is_none_or(is_word) || value == call.get(Member::Value)
     };
 
     ops.iter().all(repeats_argument)
@@ -237,7 +244,7 @@ pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool
             let is_read = |result: &Datum| {
                 function.returns_value() && !matches!(result, Datum::List(_)) && value.is_none_or(is_word)
             };
-            let is_cas = function == Cas && !super::keys::has_steps(row);
+            let is_cas = function == Cas && !crate::usage::keys::has_steps(row);
             (value.is_none_or(is_scalar) || is_cas)
                 && row.fields.iter().all(|said| !is_object(said) || said.member == Some(Member::Result))
                 && result.is_none_or(|result| has_only_words(result) || is_read(result))
@@ -245,7 +252,7 @@ pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool
 }
 
 /// Whether the data has been taken out of all objects that are results.
-pub(super) fn fits_results(rows: &[Record]) -> bool {
+pub(in crate::language::usage) fn fits_results(rows: &[Record]) -> bool {
     let is_taken = |result: &Datum| is_scalar(result) || has_only_words(result);
     rows.iter().filter_map(|row| row.get(Member::Result)).all(is_taken)
 }
@@ -339,7 +346,7 @@ impl StandardModel<'_> {
             _ if hole.is_nested => false,
             (_, Role::Value(Member::Value | Member::Result)) => {
                 matches!(row.meaning, Some(Meaning::None | Meaning::Ignored))
-                    && super::zeros::reads(row)
+                    && crate::usage::zeros::reads(row)
                     && row.some(Member::Value).is_none()
                     && rest.is_none_or(|at| row.fields[at].value == Datum::Null)
             }

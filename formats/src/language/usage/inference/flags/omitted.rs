@@ -1,14 +1,14 @@
 //! Flags that have their standard meaning by now, and that some records lack or contradict.
 
 use super::super::answers::{may, ok, outcome, reply, responses, rule_for};
-use super::super::zeros::{is_zero, reads, result};
-use super::super::{Field, Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Test};
 use crate::names::{Member, Verb};
 use crate::roles::is_blank;
+use crate::usage::zeros::{is_zero, reads, result};
+use crate::usage::{Field, Op, Record};
 use crate::words::fields::may_be_remark;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};

@@ -2,18 +2,18 @@
 
 mod omitted;
 
-pub(super) use omitted::{contradicted, omitted};
+pub(in crate::language::usage) use omitted::{contradicted, omitted};
 
-use super::Record;
 use super::answers::{may, ok, old_values, rule_for, yes_or_no};
 use super::functions::{likely_verb, plain};
 use super::members::open_names;
-use super::zeros::{is_zero, reads, result};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
+use crate::usage::Record;
+use crate::usage::zeros::{is_zero, reads, result};
 use crate::words::fields::{Word, may_be_remark, word};
 use crate::words::{finds_nothing, is_expected_version, is_of_removal};
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,7 +21,7 @@ use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
 /// The rules for an `ok` that is a word or a bit. They come first, because a rule for another field would replace such a flag.
-pub(super) fn in_words(rows: &[Record]) -> Assumption {
+pub(in crate::language::usage) fn in_words(rows: &[Record]) -> Assumption {
     let mut words: BTreeMap<(&str, bool), BTreeSet<&Datum>> = BTreeMap::new();
     for flag in rows.iter().filter_map(|row| row.field(Member::Ok)) {
         if let Some(yes) = yes_or_no(&flag.value).filter(|&yes| flag.value != Datum::Bool(yes)) {
@@ -36,7 +36,7 @@ pub(super) fn in_words(rows: &[Record]) -> Assumption {
 }
 
 /// The meanings of the open flags. Those named in `arguments` belong to the user's data type.
-pub(super) fn infer(rows: &[Record], arguments: &[&str]) -> Vec<Assumption> {
+pub(in crate::language::usage) fn infer(rows: &[Record], arguments: &[&str]) -> Vec<Assumption> {
     let mut assumptions = Vec::new();
     let mut results = Mapping::default();
     for name in open_names(rows, arguments) {
@@ -66,7 +66,9 @@ impl Flag<'_> {
     fn assumption(self, rows: &[Record]) -> Option<Assumption> {
         // Of a transaction, it may be about any of its steps.
         let functions = self.functions(rows);
-        if functions.as_ref().is_some_and(BTreeSet::is_empty) || rows.iter().any(super::keys::has_steps) {
+        if functions.as_ref().is_some_and(BTreeSet::is_empty)
+            || rows.iter().any(crate::usage::keys::has_steps)
+        {
             return None;
         }
 
@@ -117,7 +119,7 @@ impl Flag<'_> {
             let is_conditional = likely_verb(row).is_some_and(|verb| may(verb, Answer::Done));
             let is_own = setters.contains(&row.recorded()) && (is_sure || is_conditional)
                 || setters.is_empty() && is_conditional;
-            is_own && !reads(row) && !super::keys::has_steps(row)
+            is_own && !reads(row) && !crate::usage::keys::has_steps(row)
         };
         let succeeded = rows.iter().filter(|row| row.get(Member::Ok) == Some(&Datum::Bool(true)));
         let refused = succeeded.filter(|row| {
