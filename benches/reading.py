@@ -1,7 +1,8 @@
 """Times the same operations in several forms: python3 benches/reading.py PROGRAM [OTHER_PROGRAM].
 
 The check itself is a small part of each time. A second program, such as an earlier release, runs in turn with the first.
-If the Python package and pyarrow are installed, data frames are timed too. ONLY=WORD selects rows, and OPERATIONS=N sets the size.
+If the Python package and pyarrow are installed, data frames are timed too.
+ONLY=WORD selects rows, and OPERATIONS=N sets the size.
 """
 
 import importlib
@@ -49,7 +50,11 @@ pattern = 'process=(?<process>\d+) f=(?<f>\S+) key=(?<key>\S+) value=(?<value>\S
 PROXY = """
 fields = { process = "conn", f = "verb", key = ["tenant", "path"], value = "body", start = "at_us", duration = "took_us" }
 functions = { PUT = "write", GET = "read" }
-rules = [{ when = { verb = "PING" }, drop = true }, { when = { code = 404 }, outcome = "ok", result = "none" }, { when = { code = 200 }, outcome = "ok" }]
+rules = [
+  { when = { verb = "PING" }, drop = true },
+  { when = { code = 404 }, outcome = "ok", result = "none" },
+  { when = { code = 200 }, outcome = "ok" },
+]
 """
 
 EVENTS = """
@@ -275,7 +280,10 @@ def time_frames(operations: list[Operation]) -> None:
     pyarrow = importlib.import_module("pyarrow")
     calls = [{name: record.get(name) for name in PROXY_COLUMNS} for record in proxy_records(operations)]
 
-    for name, records, options in [("Python", operations, {}), ("Python with a mapping", calls, {"mapping": PROXY})]:
+    for name, records, options in [
+        ("Python", operations, {}),
+        ("Python with a mapping", calls, {"mapping": PROXY}),
+    ]:
         frame = pyarrow.Table.from_pylist(records)
         times: list[float | None] = []
         for _ in range(RUNS):

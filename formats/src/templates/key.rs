@@ -112,7 +112,7 @@ impl<'a> Key<'a> {
         let mut leaves = Vec::new();
         self.walk(record, fields, &mut |position, token, added| {
             let Field { path, description, .. } = fields.get(position.field);
-            let is_found = |part: &&Box<str>| matches!(token, Token::Text(text) if text.contains(&***part));
+            let is_found = |part: &str| matches!(token, Token::Text(text) if text.contains(part));
             leaves.push(Leaf {
                 field: position.field,
                 path: Arc::clone(path),
@@ -124,7 +124,7 @@ impl<'a> Key<'a> {
                 at: position.at,
                 class: added.class,
                 compared: added.compared,
-                parts: description.parts.iter().filter(is_found).cloned().collect(),
+                parts: description.parts.iter().filter(|part| is_found(part)).cloned().collect(),
             });
         })?;
         (self.bytes.len() <= LONGEST).then_some(leaves)

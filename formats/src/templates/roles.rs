@@ -103,9 +103,7 @@ impl Description {
         description.aliases = inherited_aliases(path, outer);
         match purpose {
             Purpose::Mapping { .. } => description.describe_for_mapping(number, path, outer, options),
-            Purpose::Inference | Purpose::Survey => {
-                description.describe_for_inference(path, outer, &options.mapping)
-            }
+            Purpose::Inference | Purpose::Survey => description.describe_for_inference(path, outer, options),
         }
         description.find_plain_data();
         description
@@ -268,7 +266,8 @@ impl Description {
 
     /// For a nested field that no mapping names, the role is a guess. It changes no meaning, because a sample counts only if each piece
     /// of data has ended up in the role that was guessed.
-    fn describe_for_inference(&mut self, path: &str, outer: Option<&Self>, mapping: &Mapping) {
+    fn describe_for_inference(&mut self, path: &str, outer: Option<&Self>, options: &ReadOptions) {
+        let mapping = &options.mapping;
         let placed = mapping.places().find(|place| self.is_at(place));
         let is_item = outer.is_some() && last_part(path).parse::<usize>().is_ok();
         let member = match (outer, placed) {
@@ -284,9 +283,11 @@ impl Description {
         let standard = member.map(Member::name).or(is_duration.then_some(DURATION));
         let is_placed_id = placed.is_some_and(|place| *place.role == *REQUEST);
 
-        // A rule may also reach it through the standard name of its cell.
-        let is_tested =
-            outer.is_some() && self.aliases.iter().any(|alias| alias != path && mapping.tests(alias));
+        // A rule may also reach it through the standard name of its cell, or as the key of a pair.
+        let may_be_key = is_item && last_part(path) == "0" && options.keyed == Some(true);
+        let is_tested = outer.is_some()
+            && self.aliases.iter().any(|alias| alias != path && mapping.tests(alias))
+            || may_be_key && [Member::Key, Member::Lock].iter().any(|member| mapping.tests(member.name()));
         let is_taken_apart = mapping.all_paths().any(|own| is_below(own, path));
         let is_word =
             is_tested || is_taken_apart || standard.into_iter().chain([path]).any(|name| mapping.tests(name));

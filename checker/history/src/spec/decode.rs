@@ -1,6 +1,7 @@
 //! Reading a data type's operations out of a history.
 
 use super::SpecKind;
+use super::named::Definition;
 use crate::advice::{Message, Setting, say};
 use crate::history::mention::after_line;
 use crate::history::{Datum, Function, History, KeyId, LockId, OpId, Outcome, Value};
@@ -143,7 +144,7 @@ impl SpecError {
             }
             Self::Ambiguous { functions } => {
                 let has_all = |kind: &&SpecKind| {
-                    let calls = || kind.definition().into_iter().flat_map(|definition| definition.calls());
+                    let calls = || kind.definition().into_iter().flat_map(Definition::calls);
                     functions.split(", ").all(|name| calls().any(|call| call.is_called(name)))
                 };
                 let naming = match SpecKind::NAMED.iter().find(has_all) {

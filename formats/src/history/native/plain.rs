@@ -297,7 +297,7 @@ impl Plain {
                     rest.has_result = true;
                 }
                 (Write | Put | Enqueue | Push, Outcome::Ok, _, Shape::Fixed(Datum::Null)) => {
-                    rest.has_null_result = true
+                    rest.has_null_result = true;
                 }
                 _ => return None,
             }

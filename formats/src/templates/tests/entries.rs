@@ -52,6 +52,23 @@ fn spoil(log: &mut Log, random: &mut Random) -> String {
     format!("{path} = {value:?} from record {first} on, in steps of {step}")
 }
 
+/// Gives writes a name that no mapping explains, so that the log is read as a sample.
+fn call_for_inference(log: &mut Log) {
+    let names = log.records.iter_mut().flatten().map(|(_, value)| value).filter(|value| *value == "write");
+    names.for_each(|name| *name = "upsert".into());
+}
+
+/// Where the findings with the cache first differ from those without it.
+fn difference(log: &Log, syntax: Syntax, mapping: &str) -> Option<String> {
+    let [cached, general] = [false, true].map(|is_off| {
+        let (found, _) = counted(is_off, || syntax.read(&log.records, mapping));
+        found.map_or_else(|error| format!("{error:?}"), |found| findings(&found))
+    });
+    let at = cached.bytes().zip(general.bytes()).take_while(|(one, other)| one == other).count();
+    let near = |text: &str| String::from_iter(text.chars().skip(at.saturating_sub(100)).take(250));
+    (cached != general).then(|| format!("{}\n{}", near(&cached), near(&general)))
+}
+
 #[test]
 fn any_log_reads_the_same_without_the_cache() {
     let mut differences = Vec::new();
@@ -63,30 +80,36 @@ fn any_log_reads_the_same_without_the_cache() {
         habits.iter().for_each(|habit| (habit.apply)(&mut log, &mut random));
         let spoilt = Vec::from_iter((0..random.index(3)).map(|_| spoil(&mut log, &mut random)));
 
+        if random.index(3) == 0 {
+            call_for_inference(&mut log);
+        }
+
         let syntax = Syntax::ALL[random.index(Syntax::ALL.len())];
         let mapping = if random.index(6) == 0 { String::new() } else { log.mapping() };
-        let [cached, general] = [false, true].map(|is_off| {
-            let (found, _) = counted(is_off, || syntax.read(&log.records, &mapping));
-            found.map_or_else(|error| format!("{error:?}"), |found| findings(&found))
-        });
-
-        if let Some(at) = cached.bytes().zip(general.bytes()).position(|(one, other)| one != other) {
-            let near = |text: &str| String::from_iter(text.chars().skip(at.saturating_sub(100)).take(250));
+        if let Some(difference) = difference(&log, syntax, &mapping) {
             let habits = Vec::from_iter(habits.iter().map(|habit| habit.name));
-            differences.push(format!(
-                "seed {seed}: {syntax:?} {habits:?} {spoilt:?}\n{}\n{}",
-                near(&cached),
-                near(&general)
-            ));
+            differences.push(format!("seed {seed}: {syntax:?} {habits:?} {spoilt:?}\n{difference}"));
         }
     }
     assert!(differences.is_empty(), "{}", differences.join("\n\n"));
 }
 
+/// Other habits move the key to another field, or into one.
+#[test]
+fn a_rule_sees_the_key_wherever_it_was_recorded() {
+    for (seed, moving) in (0..).zip(HABITS) {
+        let mut random = Random::new(seed);
+        let mut log = Log::new(OPERATIONS, &mut random);
+        let habits = HABITS.iter().filter(|habit| ["dropped keys", moving.name].contains(&habit.name));
+        habits.for_each(|habit| (habit.apply)(&mut log, &mut random));
+        call_for_inference(&mut log);
+        assert_eq!(difference(&log, Syntax::JsonLines, &log.mapping()), None, "{}", moving.name);
+    }
+}
+
 /// Without this, the comparison above could hold because the cache is never used.
 #[test]
 fn most_records_of_each_habit_are_spared_the_general_path() {
-    // Events of EDN are Jepsen's, and are read as a sample. The other habits change data there, or relate it.
     let mut slow = Vec::new();
     for habit in HABITS {
         let mut random = Random::new(1);
@@ -95,8 +118,8 @@ fn most_records_of_each_habit_are_spared_the_general_path() {
 
         for syntax in Syntax::ALL {
             let mapping = log.mapping() + "functions.GET = \"read\"";
-            let (found, reused) = counted(false, || syntax.read(&log.records, &mapping).unwrap());
-            if let Err(error) = &found[0].history {
+            let (found, reused) = counted(false, || syntax.read(&log.records, &mapping));
+            if let Err(error) = found.and_then(|mut found| found.remove(0).history) {
                 slow.push(format!("{} in {syntax:?}: {error}", habit.name));
             } else if reused < log.records.len() / 2 {
                 slow.push(format!("{} in {syntax:?}: {reused}", habit.name));

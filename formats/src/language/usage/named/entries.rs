@@ -152,7 +152,7 @@ pub(super) fn apply_meanings(
             }
             _ => match returning_previous(kind, call) {
                 Some(other) if is_data(result) || result == Some(&Datum::Null) => {
-                    op.reading = Some(Reading { call: other, is_void: false })
+                    op.reading = Some(Reading { call: other, is_void: false });
                 }
                 None if is_data(result) => return Err(IdleEntry::of_result(row).error("")),
                 _ => {}

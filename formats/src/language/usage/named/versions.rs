@@ -225,7 +225,7 @@ pub(super) fn settle(
                 }
                 _ if is_either && value == Datum::Null || EXPECTED.contains(&name) && reads(op) => {}
                 _ if EXPECTED.contains(&name) || is_either && expects => {
-                    op.arguments.push(("expected", value))
+                    op.arguments.push(("expected", value));
                 }
                 _ if is_either || TOLD.contains(&name) => op.version = Some(value),
                 _ => op.arguments.push((name, value)),

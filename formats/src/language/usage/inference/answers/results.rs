@@ -135,7 +135,7 @@ fn of_words(replies: &Replies<'_>, has_header: bool) -> Vec<Assumption> {
             _ if reply.row.meaning.is_some() => {}
             // A removal that would have to wait is refused.
             Some(Tells::No) if replies.verb.function() != Function::Read => {
-                refusals.push((reply.row, reply.said))
+                refusals.push((reply.row, reply.said));
             }
             Some(_) => errors.push((reply.row, reply.said)),
             None => {}
