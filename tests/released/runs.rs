@@ -46,8 +46,7 @@ impl Run {
         if self.resumes.is_some() && !errors.contains("its searches resume") {
             return vec![format!("it did not resume: {errors}")];
         }
-        let is_false_doubt = self.arguments.iter().any(|argument| FALSE_DOUBTS.contains(&argument.as_str()));
-        if is_false_doubt && self.folder == "warnings" && ran.status.success() {
+        if ran.status.success() && self.had_false_doubt() {
             return Vec::new();
         }
 
@@ -61,6 +60,13 @@ impl Run {
         let doubts = WarningKind::ALL.iter().filter(|kind| kind.is_doubt());
         let allowing = self.arguments.iter().cloned().chain(doubts.map(|kind| format!("--allow={kind}")));
         self.changes(&tribunal(&folder, &Vec::from_iter(allowing)), corrected)
+    }
+
+    fn had_false_doubt(&self) -> bool {
+        let has = |wanted: &str| self.arguments.iter().any(|argument| argument == wanted);
+        // With its printed mapping, the results of reads were taken for errors, so the run tested nothing.
+        let has_lost_reads = self.folder == "mapped/redis" && has("printed.toml") && self.exit == 4;
+        has_lost_reads || self.folder == "warnings" && FALSE_DOUBTS.into_iter().any(has)
     }
 
     fn changes(&self, ran: &Output, corrected: &[&str]) -> Vec<String> {

@@ -103,7 +103,7 @@ fn what_was_not_checked_is_told() {
     let early = check("", &[], &expiring(",\"until\":60"));
     assert!(early.code == 1 && !early.out.contains("ttl was not checked"), "{}", early.out);
     let odd = calls(&[r#""offer","value":1,"error":"disk on fire""#, r#""size","result":0"#]);
-    says(&check("", &[], &odd), 4, "count as an unknown outcome: \"disk on fire\" (line 1");
+    says(&check("", &[], &odd), 4, "the outcome of 1 operation is unknown, because of an error");
 }
 
 #[test]

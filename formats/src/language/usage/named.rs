@@ -28,6 +28,7 @@ mod types;
 mod versions;
 
 pub(super) use deletes::have_results as deletes_have_results;
+pub(super) use operation::reassign_odd_flags;
 pub(super) use results::has_odd_results;
 pub(crate) use types::nearer;
 pub(super) use types::{Type, claim_members, near, own_types};

@@ -76,6 +76,9 @@ impl<'a> Steps<'a> {
             named::claim_members(&mut self.rows, &own_types).map_err(|error| self.in_file(error))?;
         let has_built_in_type = own_types.is_empty() && !source.options.takes_any_call();
 
+        if !own_types.is_empty() || source.options.definition(self.spec).is_some() {
+            named::reassign_odd_flags(&mut self.rows);
+        }
         declared::enforce(&mut self.rows, source)?;
         self.infer_fields(&arguments);
         if has_built_in_type {

@@ -110,13 +110,20 @@ fn a_rule_sees_the_key_wherever_it_was_recorded() {
 /// Without this, the comparison above could hold because the cache is never used.
 #[test]
 fn most_records_of_each_habit_are_spared_the_general_path() {
+    // A list of records is only for JSON. A frame has one data type, and an extended one holds all its rows.
+    let is_spared = |habit: &str, syntax: &Syntax| match habit {
+        "lists of records" => matches!(syntax, Syntax::JsonLines | Syntax::JsonArray),
+        "parts" | "map" => *syntax != Syntax::Frame,
+        _ => true,
+    };
+
     let mut slow = Vec::new();
     for habit in HABITS {
         let mut random = Random::new(1);
         let mut log = Log::new(4 * OPERATIONS, &mut random);
         (habit.apply)(&mut log, &mut random);
 
-        for syntax in Syntax::ALL {
+        for syntax in Syntax::ALL.into_iter().filter(|syntax| is_spared(habit.name, syntax)) {
             let mapping = log.mapping() + "functions.GET = \"read\"";
             let (found, reused) = counted(false, || syntax.read(&log.records, &mapping));
             if let Err(error) = found.and_then(|mut found| found.remove(0).history) {

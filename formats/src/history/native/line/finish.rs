@@ -21,12 +21,12 @@ impl Draft<'_> {
     /// The history, or its first error.
     pub(in crate::history::native) fn finish(self) -> Parsed {
         let source = self.source;
-        let has_versions = self.has_versions();
+        let promises_versions = self.promises_versions();
         let original = Original::of(&self);
         let mut recording = self.into_recording();
 
         // Hints and examples are read from a few records, which need not have a version, so this is asked only here.
-        if has_versions {
+        if promises_versions {
             recording.history = (recording.history)
                 .and_then(|history| versions::confirm_recorded(&history, &source).map(|()| history));
         }

@@ -44,6 +44,12 @@ impl Draft<'_> {
             || self.header.as_ref().is_some_and(|header| header.versions)
     }
 
+    /// Whether the user has turned versions on. The recorder of Rust tests always does, because it writes its header before any call.
+    pub(super) fn promises_versions(&self) -> bool {
+        self.source.options.mapping.versions.is_some()
+            || self.header.as_ref().is_some_and(|header| header.versions && !header.is_of_rust_test)
+    }
+
     /// Takes the version of a line, if it has one.
     #[inline]
     pub(super) fn version(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {

@@ -35,6 +35,8 @@ pub(in crate::language::usage) fn synonyms(rows: &[Record], known: &Mapping) -> 
     let mut seen = FxHashSet::default();
     let mut names: Vec<(Member, &str)> = (rows.iter().flat_map(|row| &row.fields))
         .filter(|field| !field.is_placed)
+        // A flag that a rule has made keeps the name of its field, whose other values may mean something else.
+        .filter(|field| field.recorded.is_none() || Member::called(&field.name) == field.member)
         .filter_map(|field| Some((field.member?, &*field.name)))
         .filter(|&name| seen.insert(name))
         .collect();

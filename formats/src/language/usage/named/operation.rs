@@ -96,6 +96,28 @@ pub(super) fn collect<'a>(
     Ok(all)
 }
 
+/// An `ok` that is no yes or no is the result if it has that name, and otherwise the status if it is a known one.
+/// Stored drafts have `ok = "result"` or `ok = "status"` wherever a rule made a flag of some values of that field.
+pub(in crate::language::usage) fn reassign_odd_flags(rows: &mut [Record]) {
+    for row in rows {
+        let is_odd = |field: &Field| {
+            field.member == Some(Member::Ok)
+                && field.value != Datum::Null
+                && yes_or_no(&field.value).is_none()
+        };
+        let Some(at) = row.fields.iter().position(is_odd) else { continue };
+        let flag = &row.fields[at];
+        let member = if Member::called(&flag.name) == Some(Member::Result) {
+            Some(Member::Result)
+        } else {
+            (Status::of(&flag.value) != Status::Unexplained).then_some(Member::Outcome)
+        };
+        if member.is_some_and(|member| row.field(member).is_none()) {
+            row.give_meaning(at, member);
+        }
+    }
+}
+
 fn is_status(field: &Field, vocabulary: &mut Vocabulary) -> bool {
     match field.member {
         None => is_error(&field.name) || vocabulary.role(field) == Some(Role::Code),
@@ -306,8 +328,17 @@ impl<'a> Operation<'a> {
         let response = self.response(rows);
         let keeps_status = response.is_some_and(Record::is_impossible)
             || self.has_open_status && standard.outcome == Outcome::Ok;
+        // As for registers, a no beside the value that a read has found is left over.
+        let has_odd_no = self.ok == Some(false)
+            && self.call().looks()
+            && self.call().returns == Returns::Value
+            && standard.result.as_ref().is_some_and(|result| *result != Datum::Null);
+
         for at in self.records() {
             let row = &mut rows[at];
+            if has_odd_no {
+                row.release(Ok);
+            }
             if row.event() == Some(None) {
                 [Result, Ok, Member::Outcome].into_iter().for_each(|member| row.release(member));
             }
