@@ -135,9 +135,6 @@ pub fn history(random: &mut Random, spec: &str) -> String {
         }
         lines.push(line);
     }
-    if !lines.iter().any(|line| line.contains_key("version")) {
-        header.remove("versions");
-    }
     times::finish(random, features, &header, lines)
 }
 

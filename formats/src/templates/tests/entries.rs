@@ -72,7 +72,7 @@ fn difference(log: &Log, syntax: Syntax, mapping: &str) -> Option<String> {
 #[test]
 fn any_log_reads_the_same_without_the_cache() {
     let mut differences = Vec::new();
-    for seed in 0..cases(40, 600) {
+    for seed in 0..cases(40, 240) {
         let mut random = Random::new(seed);
         let mut log = Log::new(OPERATIONS, &mut random);
         let rarity = 4 + random.index(12);

@@ -48,7 +48,9 @@ pub(super) fn finish(
     }
     events.sort_by_key(|(moment, _)| *moment);
     let lines = [Value::Object(header.clone())].into_iter().chain(events.into_iter().map(|(_, line)| line));
-    lines.map(|line| line.to_string() + "\n").collect()
+    let mut lines = Vec::from_iter(lines);
+    super::omit_unrecorded_versions(&mut lines);
+    lines.iter().map(|line| line.to_string() + "\n").collect()
 }
 
 /// The same history with a moment for each call and each answer. Events that had the same time become consecutive within one
