@@ -22,7 +22,14 @@ fn counted<T>(is_off: bool, read: impl FnOnce() -> T) -> (T, usize) {
 /// All that some recordings say.
 fn findings(recordings: &[Recording]) -> String {
     let assumptions = recordings.iter().map(|found| found.history.as_ref().map(Assumption::all));
-    format!("{:?} {recordings:?}", Vec::from_iter(assumptions))
+    without_scratch(&format!("{:?} {recordings:?}", Vec::from_iter(assumptions)))
+}
+
+/// The buffer in which a history has encoded its last value is no finding.
+fn without_scratch(debug: &str) -> String {
+    let mut pieces = debug.split("scratch: [");
+    let first = pieces.next();
+    first.into_iter().chain(pieces.map(|piece| piece.split_once(']').unwrap().1)).collect()
 }
 
 fn read(text: &str, options: &ReadOptions, is_off: bool) -> String {
@@ -32,7 +39,7 @@ fn read(text: &str, options: &ReadOptions, is_off: bool) -> String {
 
 /// All that an inspection finds.
 fn inspected(text: &str, options: &ReadOptions, is_off: bool) -> String {
-    format!("{:?}", counted(is_off, || inspect(text.as_bytes(), "a", options)).0)
+    without_scratch(&format!("{:?}", counted(is_off, || inspect(text.as_bytes(), "a", options)).0))
 }
 
 /// How many records of a valid text did not need the general path.

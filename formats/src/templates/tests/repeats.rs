@@ -143,7 +143,7 @@ fn threads_find_the_same_repeats_in_a_file() {
     let (one, three) = (ReadOptions::new().threads(1), ReadOptions::new().threads(3));
     assert_eq!(read(&text, &three, false), read(&text, &one, true));
     let of_file = inspect_file(file.path(), "a", &three).unwrap();
-    assert_eq!(format!("Ok({of_file:?})"), inspected(&text, &one, true));
+    assert_eq!(super::without_scratch(&format!("Ok({of_file:?})")), inspected(&text, &one, true));
 }
 
 #[test]
