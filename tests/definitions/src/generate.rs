@@ -143,7 +143,8 @@ fn omit_unrecorded_versions(lines: &mut [Value]) {
     let is_recorded = |line: &Value| {
         line["version"].as_i64().is_some_and(|version| version > 0 || line.get("outcome").is_none())
     };
-    if !lines.iter().any(is_recorded) && !lines[0]["versions"].is_object() {
+    let are_on = matches!(lines[0]["versions"], Value::Bool(_) | Value::String(_));
+    if are_on && !lines.iter().any(is_recorded) {
         for line in lines.iter_mut().filter_map(Value::as_object_mut) {
             line.retain(|name, _| name != "versions" && name != "version");
         }
