@@ -98,7 +98,9 @@ pub(crate) fn may_name_objects(column: &Column, context: &Context<'_>) -> bool {
 /// a read of it. A node or a phase changes on both alike, so the few reads may have seen the data of another tenant.
 fn changes_with_updates(column: &Column, context: &Context<'_>) -> bool {
     let mut by_key = FxHashMap::default();
-    let mut by_value = FxHashMap::default();
+    // Without times, a read may stand before the update that it saw.
+    let updates = context.history.ops().filter(|&op| context.stores(op));
+    let mut by_value = FxHashMap::from_iter(updates.map(|op| (context.cell(op), column.get(op))));
     let mut of_updates = Vec::new();
     let mut of_reads = Vec::new();
     for op in context.by_start() {
