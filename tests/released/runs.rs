@@ -46,7 +46,8 @@ impl Run {
         if self.resumes.is_some() && !errors.contains("its searches resume") {
             return vec![format!("it did not resume: {errors}")];
         }
-        if ran.status.success() && self.had_false_doubt() {
+        let is_false_doubt = self.arguments.iter().any(|argument| FALSE_DOUBTS.contains(&argument.as_str()));
+        if is_false_doubt && self.folder == "warnings" && ran.status.success() {
             return Vec::new();
         }
 
@@ -62,11 +63,10 @@ impl Run {
         self.changes(&tribunal(&folder, &Vec::from_iter(allowing)), corrected)
     }
 
-    fn had_false_doubt(&self) -> bool {
-        let has = |wanted: &str| self.arguments.iter().any(|argument| argument == wanted);
-        // With its printed mapping, the results of reads were taken for errors, so the run tested nothing.
-        let has_lost_reads = self.folder == "mapped/redis" && has("printed.toml") && self.exit == 4;
-        has_lost_reads || self.folder == "warnings" && FALSE_DOUBTS.into_iter().any(has)
+    /// With one release's draft for the Redis example, the results of reads were lost, and so the pass was in doubt.
+    fn without_lost_reads(self) -> Self {
+        let has_draft = self.folder == "mapped/redis" && self.arguments.contains(&"printed.toml".into());
+        if has_draft && self.exit == 4 { Self { exit: 0, ..self } } else { self }
     }
 
     fn changes(&self, ran: &Output, corrected: &[&str]) -> Vec<String> {
@@ -158,7 +158,8 @@ fn stored_files_mean_what_they_meant() {
         let scratch = release.rebuild();
 
         let text = fs::read_to_string(scratch.path().join("runs.jsonl")).unwrap();
-        let runs: Vec<Run> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        let runs = text.lines().map(|line| serde_json::from_str(line).unwrap());
+        let runs: Vec<Run> = runs.map(Run::without_lost_reads).collect();
         assert!(runs.len() > 30, "{} has its runs", release.name);
 
         let corrected = corrected(release.name);

@@ -200,6 +200,8 @@ impl Case {
         };
         for record in &mut records {
             let is_marked = record.remove(MARK).is_some();
+            // In a read, that would be a second result.
+            let may_have_status = self.field != "f" && !is_read(record);
             if let Some(value) = record.remove(&self.field) {
                 let (name, value) = match path.split_once('.') {
                     Some((outer, inner)) => (outer, json!({ inner: value })),
@@ -209,7 +211,7 @@ impl Case {
             }
             if is_marked
                 && variant.place == Place::BesideStatus
-                && !is_read(record)
+                && may_have_status
                 && record.get("type") != Some(&json!("invoke"))
             {
                 record.entry("result").or_insert(json!("ok"));

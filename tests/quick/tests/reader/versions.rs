@@ -112,19 +112,29 @@ impl Case {
         run_in(folder.path(), &Vec::from_iter(command.split(' ').chain(["--mapping", "m.toml", "h"])))
     }
 
-    /// Checks the history, its conversion and its certificate.
-    fn assert_code(&self, model: &str, code: i32, seed: u64) {
+    /// What `certify` says about the result of a check.
+    fn certified(&self, model: &str) -> Ran {
+        let result = self.run(&format!("check -m {model} --format jsonl --certificates inline")).out;
+        let folder = folder(&[("h", &self.text), ("m.toml", &self.mapping), ("result", &result)]);
+        run_in(folder.path(), &["certify", "--mapping", "m.toml", "h", "result"])
+    }
+
+    /// Compares the history, its conversion and its certificate with those of plain integers. Returns the exit code.
+    fn assert_is_like(&self, plain: &Self, model: &str, seed: u64) -> i32 {
+        let code = plain.run(&format!("check -m {model}")).code;
         let checked = self.run(&format!("check -m {model}"));
         let context = format!("seed {seed}\n{}\n{}\n{}{}", self.mapping, self.text, checked.out, checked.err);
         assert_eq!(checked.code, code, "{context}");
 
         let converted = self.run("convert --format jsonl").out;
-        let result = self.run(&format!("check -m {model} --format jsonl --certificates inline")).out;
-        let folder = folder(&[("h", &self.text), ("m.toml", &self.mapping), ("result", &result)]);
-        let again = pipe_in(folder.path(), &["check", "-m", model, "-"], &converted);
+        let again = pipe_in(folder(&[]).path(), &["check", "-m", model, "-"], &converted);
         assert_eq!(again.code, code, "{context}{converted}{}", said(&again));
-        let certified = run_in(folder.path(), &["certify", "--mapping", "m.toml", "h", "result"]);
-        assert_eq!(certified.code, 0, "{context}{}", said(&certified));
+
+        // The verifier does not repeat a search through the orders that versions leave open, even for integers.
+        let certified = self.certified(model);
+        let is_beyond_verifier = certified.code == 3 && plain.certified(model).code == 3;
+        assert!(certified.code == 0 || is_beyond_verifier, "{context}{}", said(&certified));
+        code
     }
 }
 
@@ -171,8 +181,8 @@ fn versions_in_any_form_are_as_integers() {
         let operations = versioned(&mut rng, step);
         let model = rng.choice(["linearizable", "sequential", "causal", "client-centric"]).unwrap();
 
-        let code = Case::plain(&operations, entries).run(&format!("check -m {model}")).code;
-        Case::new(&operations, "version", form, entries, &mut rng).assert_code(model, code, seed);
+        let case = Case::new(&operations, "version", form, entries, &mut rng);
+        let code = case.assert_is_like(&Case::plain(&operations, entries), model, seed);
         *codes.entry(code).or_insert(0) += 1;
     }
     assert!(codes[&0] > 10 && codes[&1] > 10, "{codes:?}");
@@ -198,8 +208,8 @@ fn fencing_tokens_in_any_form_are_as_integers() {
         let entries = rng.choice(["spec = 'mutex'", "spec = 'reentrant-mutex'"]).unwrap();
         let operations = fenced(&mut rng);
 
-        let code = Case::plain(&operations, entries).run("check").code;
-        Case::new(&operations, "fence", form, entries, &mut rng).assert_code("linearizable", code, seed);
+        let case = Case::new(&operations, "fence", form, entries, &mut rng);
+        let code = case.assert_is_like(&Case::plain(&operations, entries), "linearizable", seed);
         *codes.entry(code).or_insert(0) += 1;
     }
     assert!(codes[&0] > 10 && codes[&1] > 10, "{codes:?}");
