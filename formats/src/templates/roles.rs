@@ -130,7 +130,7 @@ impl Description {
             self.role = Role::Word;
         }
 
-        self.add_standard_aliases(&places, by_name, outer, options);
+        self.add_standard_aliases(path, &places, by_name, outer, options);
         self.is_opened = mapping.fields.iter().flat_map(|place| &place.paths).any(|own| self.is_above(own));
         self.is_name = options.rewrites() && is_name(path, mapping);
         self.describe_collections(path, outer, options);
@@ -167,6 +167,7 @@ impl Description {
     /// Adds the paths by which rules see it after earlier entries have moved it.
     fn add_standard_aliases(
         &mut self,
+        path: &str,
         places: &[&Place],
         by_name: Option<Member>,
         outer: Option<&Self>,
@@ -181,7 +182,9 @@ impl Description {
         // `take` and `keyed` put an inner value in the place of the outer one.
         if let Some(outer) = outer.filter(|outer| matches!(outer.role, Role::Value(_))) {
             self.aliases.extend_from_slice(&outer.aliases);
-            self.aliases.extend((options.keyed == Some(true)).then(|| Member::Key.name().to_owned()));
+            if options.keyed == Some(true) && last_part(path) == "0" {
+                self.aliases.extend([Member::Key, Member::Lock].map(|member| member.name().to_owned()));
+            }
         }
         self.aliases.sort_unstable();
         self.aliases.dedup();
@@ -283,11 +286,15 @@ impl Description {
         let standard = member.map(Member::name).or(is_duration.then_some(DURATION));
         let is_placed_id = placed.is_some_and(|place| *place.role == *REQUEST);
 
-        // A rule may also reach it through the standard name of its cell, or as the key of a pair.
-        let may_be_key = is_item && last_part(path) == "0" && options.keyed == Some(true);
-        let is_tested = outer.is_some()
-            && self.aliases.iter().any(|alias| alias != path && mapping.tests(alias))
-            || may_be_key && [Member::Key, Member::Lock].iter().any(|member| mapping.tests(member.name()));
+        self.add_standard_aliases(
+            path,
+            placed.as_slice(),
+            member.filter(|_| outer.is_none()),
+            outer,
+            options,
+        );
+        let is_tested =
+            outer.is_some() && self.aliases.iter().any(|alias| alias != path && mapping.tests(alias));
         let is_taken_apart = mapping.all_paths().any(|own| is_below(own, path));
         let is_word =
             is_tested || is_taken_apart || standard.into_iter().chain([path]).any(|name| mapping.tests(name));
@@ -313,7 +320,6 @@ impl Description {
         self.is_spare = self.role == Role::Unused && mapping.ignores(path) && placed.is_none();
         self.is_name = is_name(path, mapping);
         self.is_of_results = outer.is_some_and(|outer| outer.is_of_results) || member == Some(Member::Result);
-        self.aliases.extend(member.filter(|_| outer.is_none()).map(|member| member.name().to_owned()));
     }
 }
 
