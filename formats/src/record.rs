@@ -1,6 +1,6 @@
 //! What a scanner makes of a line, a row or a map, in any syntax.
 
-use crate::json::Cell;
+use crate::json::{Cell, Token};
 
 /// The fields of a record as they were written. It borrows all of them from the input.
 #[derive(Clone, Copy, Debug)]
@@ -23,7 +23,7 @@ pub(crate) enum Syntax {
     Row {
         separator: u8,
     },
-    /// Each record has one cell for each column of a data frame, in their order.
+    /// Each record has a cell for each column of a data frame, or for each group of a text's patterns, in their order.
     Columns,
     #[default]
     Other,
@@ -33,6 +33,11 @@ impl<'a> RawRecord<'a> {
     /// A record whose cells must be found by their names.
     pub(crate) fn new(line: u64, offset: u64, text: &'a str, cells: &'a [Cell<'a>]) -> Self {
         Self { line, offset, text, cells, syntax: Syntax::Other }
+    }
+
+    /// The cells that have a value.
+    pub(crate) fn present(&self) -> impl Iterator<Item = &'a Cell<'a>> + Clone + use<'a> {
+        self.cells.iter().filter(|cell| !matches!(cell.value, Token::Absent))
     }
 
     pub(crate) fn written_as(self, syntax: Syntax) -> Self {

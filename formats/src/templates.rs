@@ -141,9 +141,7 @@ impl<T: Default> Templates<T> {
 
     /// Lets later records with the layout of this one be recognised. Returns whether that is new.
     pub(crate) fn add_layout(&mut self, record: &RawRecord<'_>, entered: &Entered<'_>) -> bool {
-        let before = self.layouts.len();
-        self.layouts.add(record, &entered.leaves, &self.fields, entered.number);
-        self.layouts.len() > before
+        self.layouts.add(record, &entered.leaves, &self.fields, entered.number)
     }
 
     pub(crate) fn is_full(&self) -> bool {

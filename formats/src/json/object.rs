@@ -7,7 +7,7 @@ use std::ops::Range;
 /// The members of an object.
 pub(crate) fn members(text: &str) -> Result<Vec<Cell<'_>>, Fault> {
     let mut cells = Vec::with_capacity(12);
-    scan(text, &mut cells).map(|()| cells)
+    scan(text, &mut cells).map(|_| cells)
 }
 
 /// The members of an object that may be cut off, as far as they are present.
@@ -17,8 +17,8 @@ pub(crate) fn members_so_far(text: &str) -> Vec<Cell<'_>> {
     cells
 }
 
-/// Appends the members of an object to `cells`.
-pub(crate) fn scan<'a>(text: &'a str, cells: &mut Vec<Cell<'a>>) -> Result<(), Fault> {
+/// Appends the members of the object at the start of a text to `cells`. Returns where the object ends.
+pub(crate) fn scan<'a>(text: &'a str, cells: &mut Vec<Cell<'a>>) -> Result<usize, Fault> {
     let mut scanner = Scanner::new(text);
     scanner.expect(b'{', "a JSON object")?;
     while !scanner.take(b'}') {
@@ -31,7 +31,7 @@ pub(crate) fn scan<'a>(text: &'a str, cells: &mut Vec<Cell<'a>>) -> Result<(), F
             return Err(Fault { at: scanner.at(), expected: "`,` or `}`", limit: false });
         }
     }
-    Ok(())
+    Ok(scanner.at())
 }
 
 /// Where the items of the list at a path are in an object. Empty if there is no such list.

@@ -119,6 +119,7 @@ pub(crate) struct Usage {
     key: Key<'static>,
     /// The lines that were scanned since a layout was learned.
     unrecognised: u32,
+    last_scanned_line: u64,
 }
 
 impl Usage {

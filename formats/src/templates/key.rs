@@ -143,8 +143,7 @@ impl<'a> Key<'a> {
         self.entered.clear();
 
         let mut next = 0;
-        let cells = record.cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
-        for (place, cell) in cells.enumerate() {
+        for (place, cell) in record.present().enumerate() {
             let inner = Inner { name: cell.name, is_item: false, token: cell.value, at: cell.at };
             let field = fields.find(RECORD, &inner, &mut next)?;
             let position = Position { field, cell: place, is_nested: false, cell_at: cell.at, at: cell.at };

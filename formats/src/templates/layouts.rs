@@ -14,6 +14,7 @@
 
 mod path;
 
+use super::PATIENCE;
 use super::fields::Fields;
 use super::key::{Class, Leaf};
 use crate::glance::Glance;
@@ -38,6 +39,8 @@ pub(super) struct Layouts {
     syntax: Syntax,
     /// The first is the root.
     nodes: Vec<Node>,
+    /// How many layouts have found no room.
+    refused: u32,
 }
 
 #[derive(Clone, Debug)]
@@ -204,26 +207,37 @@ impl Layouts {
         }
     }
 
-    /// The number of its nodes.
-    pub(super) fn len(&self) -> usize {
-        self.nodes.len()
-    }
-
-    /// Adds the layout of a valid record, if its syntax has layouts.
+    /// Adds the layout of a valid record, if its syntax has layouts. Returns whether anything has changed.
     pub(super) fn add(
         &mut self,
         record: &RawRecord<'_>,
         leaves: &[Leaf<'_>],
         fields: &Fields,
         template: u32,
-    ) {
-        let Some(path) = path::nodes(record, leaves, fields, template) else { return };
-        if self.nodes.len() + path.len() > MOST_NODES
-            || (!self.nodes.is_empty() && self.syntax != record.syntax)
-        {
-            return;
+    ) -> bool {
+        let Some(path) = path::nodes(record, leaves, fields, template) else { return false };
+        if !self.nodes.is_empty() && self.syntax != record.syntax {
+            return false;
         }
         self.syntax = record.syntax;
+
+        let before = self.nodes.len();
+        if self.add_path(path).is_none() {
+            // Words of the first lines may hold the room that all later lines need. Where words vary without end, the attempts to
+            // start afresh become rare.
+            self.refused = self.refused.saturating_add(1);
+            if self.refused >= PATIENCE && self.refused.is_power_of_two() {
+                self.nodes.clear();
+            }
+        }
+        self.nodes.len() != before
+    }
+
+    /// `None` if there is no room.
+    fn add_path(&mut self, path: Vec<Node>) -> Option<()> {
+        if self.nodes.len() + path.len() > MOST_NODES {
+            return None;
+        }
 
         let mut first = if self.nodes.is_empty() { NONE } else { 0 };
         let mut parent = None;
@@ -234,12 +248,13 @@ impl Layouts {
             };
             let number = match alternatives.iter().find(is_same) {
                 Some(&number) => number,
-                None if alternatives.len() == MOST_ALTERNATIVES => return,
+                None if alternatives.len() == MOST_ALTERNATIVES => return None,
                 None => self.insert(parent, &alternatives, node),
             };
             parent = Some(number);
             first = self.nodes[number].next;
         }
+        Some(())
     }
 
     /// A node, and those that are tried after it.
@@ -319,5 +334,34 @@ impl Glance<'_> {
     /// Whether [`Step::Integer`] or [`Step::Text`] can read the next value.
     fn is_usual(self, syntax: Syntax) -> bool {
         { self }.integer().is_some() || { self }.usual_text(syntax).is_some()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::format::ReadOptions;
+    use crate::json::object::members;
+    use crate::templates::{Purpose, Templates};
+
+    /// Learns the layout of a line with this value, and returns whether that line is recognised afterwards.
+    fn learns(templates: &mut Templates<()>, value: usize) -> bool {
+        let text = format!(r#"{{"value":{value},"start":1000,"end":2000,"process":1,"f":"write"}}"#);
+        let cells = members(&text).unwrap();
+        let record = RawRecord::new(1, 0, &text, &cells).written_as(Syntax::JsonLine);
+        let entered = templates.enter(&record, &ReadOptions::new()).unwrap();
+        templates.add_layout(&record, &entered);
+
+        let lines = format!("{text}\n{text}\n");
+        templates.find_line(lines.as_bytes(), &mut [Token::Absent; MOST_DATA]).is_some()
+    }
+
+    #[test]
+    fn the_words_of_early_lines_make_room() {
+        // To a survey, a value that could be a status is a word.
+        let mut templates = Templates::new(Purpose::Survey);
+        assert!((200..200 + MOST_ALTERNATIVES).all(|value| learns(&mut templates, value)));
+        assert!(!learns(&mut templates, 5000));
+        assert!((0..PATIENCE).any(|_| learns(&mut templates, 5000)));
     }
 }

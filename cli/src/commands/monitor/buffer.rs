@@ -29,7 +29,8 @@ impl LineBuffer {
     /// Reads once, and returns the number of bytes.
     pub(super) fn fill(&mut self, input: &mut impl Read) -> io::Result<usize> {
         let from = self.held.len();
-        self.held.resize(from + CHUNK, 0);
+        // In code that is optimised for size, `resize` writes byte by byte.
+        self.held.extend_from_slice(&[0; CHUNK]);
         let read = loop {
             match input.read(&mut self.held[from..]) {
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}

@@ -211,13 +211,13 @@ impl Scan<'_> {
 
 impl table::Body for Scan<'_> {
     fn row(&mut self, record: &RawRecord<'_>) -> bool {
-        let RawRecord { line, text, cells, .. } = *record;
+        let RawRecord { line, text, .. } = *record;
         let as_json = |cell: &Cell<'_>| {
             if let Token::Text(text) = cell.value { crate::json::python::as_json(text) } else { None }
         };
-        let converted: Vec<Option<String>> = cells.iter().map(as_json).collect();
-        let cells = cells
-            .iter()
+        let converted: Vec<Option<String>> = record.present().map(as_json).collect();
+        let cells = record
+            .present()
             .zip(&converted)
             .map(|(cell, json)| Cell { value: json.as_deref().map_or(cell.value, Token::Raw), ..*cell });
         self.cells(line, text, &cells.collect::<Vec<_>>()).unwrap_or_else(|fault| {

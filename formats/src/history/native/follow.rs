@@ -144,9 +144,9 @@ impl<'s> Follower<'s> {
             return None;
         }
         let is_due = |index| self.turns.admits(index);
-        let TakenEvent { bytes: length, op, is_call } =
+        let TakenEvent { bytes: length, op, is_call, index } =
             self.draft.follow_known_line(bytes, self.number, is_due, &mut self.scratch)?;
-        self.turns.pass();
+        self.turns.pass(index);
         self.transcribe(&bytes[..length - 1], true, self.number);
         self.taken = self.number;
         self.number += 1;

@@ -290,7 +290,7 @@ impl Plain {
     fn take_answer(&mut self, members: &mut Members<'_>, rest: &mut Rest) -> Option<()> {
         use Function::{Cas, Dequeue, Enqueue, Pop, Push, Put, Read, Write};
 
-        if let Some(result) = members.take(Field::Result) {
+        if let Some((name, result)) = members.take_with_name(Field::Result) {
             match (self.function, self.outcome, &self.value, result) {
                 (Read | Dequeue | Pop, Outcome::Ok, None | Some(Shape::Fixed(Datum::Null)), _) => {
                     self.value = Some(result.clone());
@@ -298,6 +298,10 @@ impl Plain {
                 }
                 (Write | Put | Enqueue | Push, Outcome::Ok, _, Shape::Fixed(Datum::Null)) => {
                     rest.has_null_result = true;
+                }
+                // The general path accounts for such a confirmation first.
+                (Write | Put, Outcome::Ok, _, Shape::Fixed(Datum::Text(_) | Datum::Map(_))) => {
+                    rest.unused.insert(0, (name.into(), result.clone()));
                 }
                 _ => return None,
             }
@@ -317,8 +321,13 @@ impl Plain {
 
 impl<'a> Members<'a> {
     fn take(&mut self, field: Field) -> Option<&'a Shape> {
+        self.take_with_name(field).map(|(_, shape)| shape)
+    }
+
+    fn take_with_name(&mut self, field: Field) -> Option<(&'a str, &'a Shape)> {
         let at = self.standard.iter().position(|member| member.0 == field)?;
-        Some(self.standard.remove(at).2)
+        let (_, name, shape) = self.standard.remove(at);
+        Some((name, shape))
     }
 
     /// The place of a field among the data, unless it is missing or null. `None` if it is another word.

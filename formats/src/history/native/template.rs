@@ -86,7 +86,7 @@ impl Template {
         let is_converted = draft.converts_times() && !model.is_left_out();
         let interval = if is_converted { Some(Interval::of(draft, &mut model, &mut shapes)?) } else { None };
 
-        let present = raw.cells.iter().filter(|cell| cell.value != Token::Absent);
+        let present = raw.present();
         let cells =
             model.fields().map(|(_, _, _, at)| present.clone().position(|cell| cell.at == at)).collect();
         let template = Self {

@@ -75,12 +75,13 @@ impl Turns {
     /// Whether it is the turn of an event with this index. If it is taken, [`pass`](Self::pass) must follow.
     #[inline]
     pub(super) fn admits(&self, index: Option<i64>) -> bool {
-        self.due.is_empty() && (self.off || self.early.is_empty() && index == Some(self.to_come))
+        self.due.is_empty()
+            && (self.off || self.early.is_empty() && index.is_none_or(|own| own == self.to_come))
     }
 
     #[inline]
-    pub(super) fn pass(&mut self) {
-        self.to_come += i64::from(!self.off);
+    pub(super) fn pass(&mut self, index: Option<i64>) {
+        self.to_come += i64::from(!self.off && index.is_some());
     }
 
     fn decide(&mut self, bytes: &[u8], hold: impl FnOnce() -> Held) -> Turn {

@@ -13,7 +13,7 @@ use crate::mapping::{Fit, Pattern};
 use crate::names::{Member, Verb};
 use crate::quote::one_line;
 use crate::recording::Source;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 use std::collections::BTreeSet;
 
 /// `inspect` shows this many kinds of lines.
@@ -43,8 +43,8 @@ pub(super) struct Skipped<'s> {
     first_cut: Option<(NumberedLine, String)>,
     /// The first line that names a function, whatever else it has.
     first_call: Option<NumberedLine>,
-    /// The standard field of each group.
-    members: FxHashMap<&'s str, Member>,
+    /// The standard field of each named group, for all patterns in their order.
+    members: Vec<Option<Member>>,
     functions: FieldValues,
     keys: FieldValues,
     processes: FieldValues,
@@ -80,7 +80,7 @@ impl<'s> Skipped<'s> {
             last_suspect: None,
             first_cut: None,
             first_call: None,
-            members: groups.filter_map(|name| Some((name, mapping.member_of(name)?))).collect(),
+            members: groups.map(|name| mapping.member_of(name)).collect(),
             functions: FieldValues::default(),
             keys: FieldValues::default(),
             processes: FieldValues::default(),
@@ -90,8 +90,8 @@ impl<'s> Skipped<'s> {
     /// Learns the words of operations from a line that has matched.
     pub(super) fn note_row(&mut self, cells: &[Cell<'_>]) {
         self.rows += 1;
-        for cell in cells {
-            match self.member_of(cell.name) {
+        for (cell, member) in cells.iter().zip(&self.members) {
+            match member {
                 Some(Member::F) => self.functions.add(cell.value),
                 Some(Member::Key | Member::Lock) => self.keys.add(cell.value),
                 Some(Member::Process) => self.processes.add(cell.value),
@@ -199,7 +199,7 @@ impl<'s> Skipped<'s> {
     }
 
     fn member_of(&self, group: &str) -> Option<Member> {
-        self.members.get(group).copied()
+        self.source.options.mapping.member_of(group)
     }
 
     fn find_suspects(&mut self) {

@@ -15,7 +15,7 @@ use crate::error::FormatError;
 use crate::input::{Input, LineEnd};
 use crate::json::{Cell, Token, typed};
 use crate::mapping::Pattern;
-use crate::record::{RawRecord, recycle};
+use crate::record::{RawRecord, Syntax, recycle};
 use crate::recording::Source;
 use regex::{CaptureLocations, bytes};
 use std::borrow::Cow;
@@ -26,14 +26,31 @@ const BLANKS: &str = "                                                          
 /// A pattern, and what it has found.
 struct LineMatcher<'m> {
     pattern: &'m Pattern,
-    /// The numbers and names of its named groups.
-    groups: Vec<(usize, &'m str)>,
+    groups: Vec<Group<'m>>,
     locations: CaptureLocations,
     ascii_locations: Option<bytes::CaptureLocations>,
-    /// Where the last match is, and the named groups that took part in it.
+    /// Where the last match is.
     whole: Range<usize>,
-    captures: Vec<(&'m str, Range<usize>)>,
     has_matched: bool,
+}
+
+/// A named group of a pattern.
+struct Group<'m> {
+    number: usize,
+    name: &'m str,
+    /// Where it is in the last match, if it took part in that.
+    place: Option<Range<usize>>,
+}
+
+impl<'m> Group<'m> {
+    /// Its cell in the line of the last match. Without a line, the cell has no value.
+    #[inline]
+    fn cell(&self, line: Option<&'m str>) -> Cell<'m> {
+        match line.zip(self.place.clone()) {
+            Some((line, place)) => Cell { name: self.name, at: place.start, value: typed(&line[place]) },
+            None => Cell { name: self.name, at: 0, value: Token::Absent },
+        }
+    }
 }
 
 /// Passes on the rows of a text log.
@@ -69,8 +86,11 @@ pub(super) fn scan(
         };
         let matcher = &matchers[found];
         let mut cells = recycle(spare_cells);
+        // Each group of each pattern is a column.
+        let earlier = matchers[..found].iter().flat_map(|matcher| &matcher.groups);
+        cells.extend(earlier.map(|group| group.cell(None)));
         matcher.add_cells(exact?, &mut cells);
-        let record = RawRecord::new(line.number, line.offset, text, &cells);
+        let record = RawRecord::new(line.number, line.offset, text, &cells).written_as(Syntax::Columns);
         numbers.add(&record, source)?;
         skipped.note_row(&cells);
 
@@ -92,11 +112,12 @@ impl<'m> LineMatcher<'m> {
         let names = pattern.regex().capture_names().enumerate();
         Self {
             pattern,
-            groups: names.filter_map(|(group, name)| Some((group, name?))).collect(),
+            groups: names
+                .filter_map(|(number, name)| Some(Group { number, name: name?, place: None }))
+                .collect(),
             locations: pattern.regex().capture_locations(),
             ascii_locations: pattern.for_ascii().map(bytes::Regex::capture_locations),
             whole: 0..0,
-            captures: Vec::new(),
             has_matched: false,
         }
     }
@@ -119,28 +140,23 @@ impl<'m> LineMatcher<'m> {
         let Some(whole) = whole else { return false };
 
         self.whole = whole;
-        self.captures.clear();
-        self.captures.extend(
-            self.groups
-                .iter()
-                .filter_map(|&(group, name)| location(group).map(|(start, end)| (name, start..end))),
-        );
+        for group in &mut self.groups {
+            group.place = location(group.number).map(|(start, end)| start..end);
+        }
         let is_match = self.captures().any(|(_, place)| !line[place].trim().is_empty());
         self.has_matched |= is_match;
         is_match
     }
 
     fn captures(&self) -> impl Iterator<Item = (&'m str, Range<usize>)> {
-        self.captures.iter().cloned()
+        self.groups.iter().filter_map(|group| Some((group.name, group.place.clone()?)))
     }
 
     fn add_cells<'l>(&self, line: &'l str, cells: &mut Vec<Cell<'l>>)
     where
         'm: 'l,
     {
-        let all =
-            self.captures().map(|(name, place)| Cell { name, at: place.start, value: typed(&line[place]) });
-        cells.extend(all.filter(|cell| !matches!(cell.value, Token::Absent)));
+        cells.extend(self.groups.iter().map(|group| group.cell(Some(line))));
     }
 
     /// Passes on what is before the first field of the last match, and after its last one.

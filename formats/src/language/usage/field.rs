@@ -1,7 +1,7 @@
 //! The members of a line, and which of tribunal's members their names stand for.
 
 use super::Record;
-use crate::json::{Fault, Token};
+use crate::json::Fault;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::record::RawRecord;
@@ -78,7 +78,7 @@ pub(super) struct Layouts {
 
 impl Layouts {
     pub(super) fn record(&mut self, raw: &RawRecord<'_>, mapping: &Mapping) -> Result<Record, Fault> {
-        let cells = raw.cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
+        let cells = raw.present();
         let mut fields = self.members(cells.clone().map(|cell| cell.name));
         for (field, cell) in fields.iter_mut().zip(cells) {
             field.at = cell.at;

@@ -182,6 +182,7 @@ impl Usage {
     #[inline]
     pub(crate) fn hold(&mut self, raw: &RawRecord<'_>, options: &ReadOptions) -> Result<(), Fault> {
         // A line comes here only if its layout is new, or if it can have none.
+        self.last_scanned_line = raw.line;
         self.unrecognised += u32::from(raw.syntax != Syntax::Other && raw.syntax != Syntax::Columns);
         let may_add_layout = self.unrecognised > 0
             && (self.unrecognised < PATIENCE || self.unrecognised.is_multiple_of(SELDOM));
@@ -251,11 +252,6 @@ impl Usage {
         });
         self.key = key.recycle();
         held
-    }
-
-    /// The line of the last record that is kept whole.
-    fn last_whole_line(&self) -> u64 {
-        self.rows.last().map_or(0, |row| row.line)
     }
 
     /// Adds the repeats of a batch, whose lines count from `line`. `None` if there is no room for them.

@@ -218,9 +218,9 @@ impl File<'_, '_> {
 
 impl table::Body for File<'_, '_> {
     fn row(&mut self, record: &RawRecord<'_>) -> bool {
-        let RawRecord { line, cells, .. } = *record;
+        let line = record.line;
         let mut object = String::new();
-        for cell in cells {
+        for cell in record.present() {
             let value = match cell.value {
                 // A data frame writes 7.0 in a column with gaps.
                 Token::Raw(json) => json.strip_suffix(".0").unwrap_or(json).into(),

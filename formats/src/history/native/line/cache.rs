@@ -55,6 +55,7 @@ pub(in crate::history::native) struct TakenEvent {
     pub bytes: usize,
     pub op: OpId,
     pub is_call: bool,
+    pub index: Option<i64>,
 }
 
 impl Draft<'_> {
@@ -154,13 +155,14 @@ impl Draft<'_> {
             let is_for_ledger =
                 plain.rest.as_ref().is_some_and(|rest| !rest.unused.is_empty() || rest.refusal.is_some());
             let has_failed = template.model.failure().is_some() || template.model.error().is_some();
-            if is_for_ledger || has_failed || template.may_have_cause(&data) || !is_due(plain.index(&data)) {
+            let index = plain.index(&data);
+            if is_for_ledger || has_failed || template.may_have_cause(&data) || !is_due(index) {
                 return None;
             }
 
             let op = self.follow_plain(plain, &data, line)?;
             self.account_for_plain(plain, &template.model, &data, Appended { op, line });
-            Some(TakenEvent { bytes: found.bytes.end, op, is_call: plain.step == Step::Call })
+            Some(TakenEvent { bytes: found.bytes.end, op, is_call: plain.step == Step::Call, index })
         };
         let taken = follow();
         scratch.cache = Some(cache);

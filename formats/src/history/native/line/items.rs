@@ -41,29 +41,33 @@ impl Draft<'_> {
         path: &str,
         scratch: &mut Scratch,
     ) -> Option<()> {
-        let spans = object::items(record.text, path);
-        let is_empty = matches!(list.value, Token::Null | Token::Raw("[]"));
-        if list.name != path || (spans.is_empty() && !is_empty) {
-            return None;
-        }
+        let items = match list.value {
+            _ if list.name != path => return None,
+            Token::Null | Token::Raw("[]") => return Some(()),
+            Token::Raw(json) if record.text.get(list.at..)?.starts_with(json) => json.strip_prefix('[')?,
+            _ => return None,
+        };
+        let end = list.at + 1 + items.len();
 
         let mut line = record.line;
         let mut counted = 0;
         let mut cells = Vec::new();
-        for span in spans {
-            line += memchr_iter(b'\n', &record.text.as_bytes()[counted..span.start]).count() as u64;
-            counted = span.start;
-            let text = &record.text[span.clone()];
+        let mut rest = items.trim_ascii_start();
+        while rest != "]" {
+            let start = end - rest.len();
+            line += memchr_iter(b'\n', &record.text.as_bytes()[counted..start]).count() as u64;
+            counted = start;
 
             cells.clear();
-            object::scan(text, &mut cells).ok()?;
+            let (text, behind) = rest.split_at(object::scan(rest, &mut cells).ok()?);
+            rest = behind.trim_start_matches([',', ' ', '\t', '\r', '\n']);
             let own = cells.len();
             for cell in record.cells.iter().filter(|cell| cell.name != path) {
                 if cells[..own].iter().all(|inner| inner.name != cell.name) {
                     cells.push(Cell { at: 0, ..*cell });
                 }
             }
-            self.take_one(&RawRecord::new(line, record.offset + span.start as u64, text, &cells), scratch);
+            self.take_one(&RawRecord::new(line, record.offset + start as u64, text, &cells), scratch);
         }
         Some(())
     }

@@ -116,7 +116,7 @@ pub(super) fn unquote(all: &mut [Operation<'_>]) {
 /// Gives results the meanings that rules have given them. Returns `result = "none"` if no call can say that.
 ///
 /// # Errors
-/// If a result is field to be the previous value, and the data type has no call that returns it.
+/// If a result is said to be the previous value, and the data type has no call that returns it.
 pub(super) fn apply_meanings(
     all: &mut [Operation<'_>],
     kind: Type<'_>,

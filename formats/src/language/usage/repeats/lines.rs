@@ -34,7 +34,7 @@ pub(crate) fn hold_known_lines(usage: &mut Usage, input: &Input<'_>, options: &R
     let mut taken = Taken::default();
     let mut threads = None;
     while taken.bytes < bytes.len() {
-        let streak = (line + taken.lines).saturating_sub(usage.last_whole_line());
+        let streak = (line + taken.lines).saturating_sub(usage.last_scanned_line);
         let count = if streak < LONG_STREAK { 1 } else { *threads.get_or_insert_with(|| options.parsers()) };
         let share =
             (bytes.len() - taken.bytes).div_ceil(count).min(streak.saturating_mul(BYTES_PER_LINE) as usize);
