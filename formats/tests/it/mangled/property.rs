@@ -6,12 +6,17 @@ use tribunal_formats::{Followed, Follower, Format, ReadOptions, TextStream, read
 pub(crate) fn holds(bytes: &[u8], format: Option<Format>) {
     let mut options = ReadOptions::new().threads(1);
     options.format = format;
+    holds_with(bytes, &options);
+}
+
+/// Like [`holds`], with any options.
+pub(crate) fn holds_with(bytes: &[u8], options: &ReadOptions) {
     let mut text = Vec::new();
     let mut stream = TextStream::new();
     let plain = stream.push(bytes, &mut text).and_then(|()| stream.finish(&mut text)).is_ok();
     let packed = bytes.starts_with(b"\x1f\x8b") || bytes.starts_with(b"\x28\xb5");
     let lines = text.split(|byte| matches!(byte, b'\n' | b'\r')).count() as u64;
-    let recordings = match read_bytes(bytes, "mangled", &options) {
+    let recordings = match read_bytes(bytes, "mangled", options) {
         Ok(recordings) => recordings,
         Err(error) => {
             assert!(error.to_string().starts_with("mangled"), "{error}");
