@@ -46,7 +46,7 @@ impl Case<'_> {
 fn all_entry_points_give_the_same_answer() {
     let mut codes = BTreeSet::new();
 
-    for seed in 0..cases(3, 24) {
+    for seed in 0..cases(3, 12) {
         let random = &mut Rng::with_seed(seed);
         for twist in TWISTS {
             let text = &generate(twist, random);

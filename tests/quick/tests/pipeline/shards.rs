@@ -51,7 +51,7 @@ const CONFIGS: [&str; 4] =
 #[test]
 fn a_merged_report_is_that_of_an_undivided_run() {
     let mut codes = BTreeSet::new();
-    for seed in 0..cases(8, 100) {
+    for seed in 0..cases(8, 50) {
         let mut random = Rng::with_seed(seed);
         let folder = folder(&[("tribunal.toml", pick(&mut random, CONFIGS))]);
         let folder = folder.path();

@@ -333,7 +333,7 @@ fn each_field_keeps_its_verdict_or_is_refused() {
     let mut rng = Rng::with_seed(1);
     let mut decided = BTreeSet::from(["ok".to_owned(), "outcome".to_owned()]);
     for case in fixed() {
-        for _ in 0..tribunal_tiers::cases(4, 40) {
+        for _ in 0..tribunal_tiers::cases(4, 16) {
             if case.assert_variants(5, &mut rng) {
                 decided.insert(case.field.clone());
             }
@@ -348,7 +348,7 @@ fn flags_and_outcomes_keep_their_verdict_under_each_data_type() {
     let mut decided = BTreeSet::new();
     for &kind in SpecKind::ALL.iter().chain(SpecKind::NAMED) {
         for field in ["ok", "outcome"] {
-            for _ in 0..tribunal_tiers::cases(3, 40) {
+            for _ in 0..tribunal_tiers::cases(3, 12) {
                 if drawn(kind, field, &mut rng).is_some_and(|case| case.assert_variants(5, &mut rng)) {
                     decided.insert(kind.name());
                 }

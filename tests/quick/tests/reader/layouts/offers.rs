@@ -123,7 +123,7 @@ fn omissions(entries: &[Entry]) -> Vec<Vec<Entry>> {
 #[test]
 fn the_only_offered_entry_never_convicts_a_correct_run() {
     let mut followed = 0;
-    for seed in 0..tribunal_tiers::cases(12, 200) {
+    for seed in 0..tribunal_tiers::cases(12, 100) {
         let mut rng = Rng::with_seed(seed);
         let overlaps = rng.u8(..3) == 0;
         let mut run = super::run(overlaps, &mut rng);

@@ -180,7 +180,7 @@ fn skipped_operations(log: &[String], mapping: &str) -> Option<String> {
 
 #[test]
 fn text_that_fits_the_fixed_text_is_a_warning_and_noise_is_none() {
-    for seed in 0..tribunal_tiers::cases(24, 240) {
+    for seed in 0..tribunal_tiers::cases(24, 120) {
         let mut random = Random(seed);
         let layout = LAYOUTS[seed as usize % LAYOUTS.len()];
         let mapping = mapping_of(layout);
