@@ -405,6 +405,25 @@ impl ReadOptions {
         })
     }
 
+    /// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
+    pub(crate) fn needs_records(&self, format: Format) -> bool {
+        let converts_lines =
+            matches!(format, Format::Native | Format::Table) && self.mapping.units_of_interval().is_some();
+
+        match format {
+            _ if self.surveys_names() || self.mapping.converts_times() && !converts_lines => {
+                format.has_records()
+            }
+            Format::Native | Format::Table if self.mapping.relates_records() => true,
+            Format::Native | Format::Table => self.keyed == Some(true) && !self.mapping.is_complete,
+            Format::Porcupine if self.mapping.is_complete && self.keyed != Some(true) => {
+                self.mapping.needs_all_records()
+            }
+            Format::Porcupine => self.rewrites(),
+            _ => self.is_mapped && format.has_records(),
+        }
+    }
+
     /// The number of threads to parse with.
     #[must_use]
     pub fn parsers(&self) -> usize {

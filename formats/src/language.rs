@@ -18,6 +18,7 @@ pub(crate) mod ordinals;
 pub(crate) mod risk;
 pub(crate) mod roles;
 pub(crate) mod stamps;
+pub(crate) mod templates;
 pub(crate) mod usage;
 pub(crate) mod words;
 

@@ -46,7 +46,6 @@ mod record;
 mod recording;
 mod scan;
 mod survey;
-mod templates;
 mod trial;
 mod value;
 mod write;
@@ -56,8 +55,8 @@ use history::{
 };
 use history::{of_run, research, sections, unused};
 use language::{
-    absent, assumption, clock, identifiers, keyed, ledger, meaning, numerals, order, roles, stamps, usage,
-    words,
+    absent, assumption, clock, identifiers, keyed, ledger, meaning, numerals, order, roles, stamps,
+    templates, usage, words,
 };
 
 pub use absent::AbsentCount;

@@ -12,7 +12,6 @@ mod title;
 pub use entry_points::{RecordingSink, read_bytes, read_file, read_path, read_slice, read_stream};
 pub use inspect::{inspect, inspect_file, inspect_unknown};
 pub use join::Join;
-pub(crate) use mapped::needs_records;
 pub use reread::Reread;
 
 use crate::error::{ErrorKind, FormatError};
@@ -145,7 +144,7 @@ fn read_input(
     };
     // Whole operations in EDN are records like those of JSON.
     let has_maps = format == Format::JepsenEdn && objects::edn::are_operations(input.peek(HEAD)?);
-    let needs_records = mapped::needs_records(if has_maps { Format::Native } else { format }, options);
+    let needs_records = options.needs_records(if has_maps { Format::Native } else { format });
     let mode = if needs_records { Mode::Together } else { mode };
 
     let sink: Sink<'_> = &mut |mut recording: Parsed| {

@@ -12,10 +12,8 @@ mod line;
 mod operation;
 mod parts;
 mod pieces;
-mod plain;
 mod row;
 mod rows;
-mod template;
 mod turns;
 mod writer;
 

@@ -143,3 +143,16 @@ fn copy_names(path: &str, value: &mut Datum, spelled: Datum, mapping: &Mapping) 
         _ => {}
     }
 }
+
+/// The name of a client that a mapping combines from these parts.
+pub(crate) fn name_of_client(parts: Vec<Datum>) -> Datum {
+    Datum::text(&Vec::from_iter(parts.into_iter().map(part_of_name)).join("/"))
+}
+
+/// A part of the name of a client, in quotes if different parts could otherwise give one name.
+fn part_of_name(part: Datum) -> String {
+    match part {
+        Datum::Text(text) if !text.contains(['/', '"']) => text.into(),
+        other => other.to_string(),
+    }
+}

@@ -14,6 +14,7 @@
 
 mod advice;
 mod closing;
+mod declaration;
 mod errors;
 mod failures;
 mod fields;
@@ -25,11 +26,10 @@ mod variety;
 mod versions;
 
 pub(crate) use advice::{Question, event_rules, question};
+pub(crate) use declaration::{Declaration, OUTCOMES};
 pub(crate) use errors::{ErrorReport, Stated, may_say_why};
 pub(crate) use failures::Failure;
-pub(crate) use fields::{
-    OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
-};
+pub(crate) use fields::{OPTIONAL, Seen, is_blank_error, is_ignored, is_taken, may_matter, says_done};
 
 use crate::assumption::{Assumption, Example};
 use crate::error::{FormatError, shorten};
@@ -37,7 +37,6 @@ use crate::mapping::{TXN, Warning, see_inspect};
 use crate::names::{Member, Verb, is_request_id};
 use crate::recording::Source;
 use crate::roles::Column;
-use crate::usage::Declaration;
 use crate::words;
 use advice::Suspicion;
 use failures::Failures;

@@ -22,10 +22,9 @@ mod sorts;
 mod spellings;
 mod switch;
 
-pub(crate) use fields::Purpose;
 pub(crate) use key::{Key, Leaf};
 pub(crate) use layouts::MOST_DATA;
-pub(crate) use roles::Role;
+pub(crate) use roles::{Purpose, Role};
 pub(crate) use shape::Shape;
 pub(crate) use sorts::{Sort, is_word, time};
 pub(crate) use switch::{count_reuse, forget_reuse, is_off};

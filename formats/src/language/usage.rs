@@ -10,8 +10,9 @@
 //!
 //! | step | files |
 //! | --- | --- |
-//! | run all steps in their order | [`interpretation`], [`steps`] |
-//! | keep only the data of similar records | [`repeats`] |
+//! | decide whether the whole history could reveal more than its lines did | [`triggers`] |
+//! | run all steps in their order | [`together`], [`steps`], [`interpretation`] |
+//! | keep only the data of similar records, and let a few stand for all | [`repeats`], [`sample`] |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
 //! | refuse a declared field that cannot be interpreted | [`declared`] |
 //! | infer the rest of the mapping | [`inference`] |
@@ -34,6 +35,7 @@ mod frames;
 mod inference;
 mod interpretation;
 mod keys;
+mod layouts;
 mod mapper;
 mod named;
 mod nameless;
@@ -47,25 +49,27 @@ mod reshape;
 mod responses;
 mod results;
 mod retries;
+mod sample;
 mod start;
 mod statements;
 mod steps;
 mod survey;
 mod swaps;
 mod times;
+mod together;
+mod triggers;
 mod variants;
 mod vectors;
 mod workloads;
 mod zeros;
 
 pub(crate) use alone::Alone;
-pub(crate) use apply::{found_places, name_of_client, unmatched};
-pub(crate) use declared::{Declaration, OUTCOMES, describes_operation};
+pub(crate) use apply::{found_places, unmatched};
+pub(crate) use declared::describes_operation;
 pub(crate) use frames::may_be_altered;
 pub(crate) use inference::answers::old_values::is_null_a_result;
 pub(crate) use inference::functions::{is_known as is_function, likely_meaning};
 pub(crate) use inference::missing::offer;
-pub(crate) use inference::sample::Sample;
 pub(crate) use interpretation::{Context, Findings, Interpretation};
 pub(crate) use mapper::FieldMapper;
 pub(crate) use named::nearer;
@@ -75,13 +79,14 @@ pub(crate) use probe::Probe;
 pub(crate) use record::Record;
 pub(crate) use reshape::{INSTANTS, note_on_dropped};
 pub(crate) use retries::Retries;
+pub(crate) use sample::Sample;
 pub(crate) use start::begin;
 
-pub(crate) use inference::triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 pub(crate) use inference::two_lines::come_in_twos;
 pub(crate) use times::{
     Converted, Resolutions, convert_alone, has_coarse_ends, has_distant_ends, has_several_units,
 };
+pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 
 use crate::format::ReadOptions;
 use crate::json::{Fault, Scanner, Token};
@@ -89,7 +94,8 @@ use crate::mapping::{Hint, Mapping};
 use crate::names::Member;
 use crate::record::RawRecord;
 use crate::templates::{Key, Templates};
-use field::{Field, Layouts};
+use field::Field;
+use layouts::Layouts;
 use repeats::Class;
 use repeats::Repeats;
 pub(crate) use repeats::{Entry, hold_known_lines};

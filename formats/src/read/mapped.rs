@@ -13,25 +13,6 @@ use crate::usage::has_several_units;
 use crate::{detect, logs, table};
 use tribunal_history::advice::{Setting, say};
 
-/// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
-pub(crate) fn needs_records(format: Format, options: &ReadOptions) -> bool {
-    let converts_lines =
-        matches!(format, Format::Native | Format::Table) && options.mapping.units_of_interval().is_some();
-
-    match format {
-        _ if options.surveys_names() || options.mapping.converts_times() && !converts_lines => {
-            format.has_records()
-        }
-        Format::Native | Format::Table if options.mapping.relates_records() => true,
-        Format::Native | Format::Table => options.keyed == Some(true) && !options.mapping.is_complete,
-        Format::Porcupine if options.mapping.is_complete && options.keyed != Some(true) => {
-            options.mapping.needs_all_records()
-        }
-        Format::Porcupine => options.rewrites(),
-        _ => options.is_mapped && format.has_records(),
-    }
-}
-
 /// Makes sure that the names of a mapping belong to some data type. Those of logs pass until the format is known.
 pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
     if options.mapping.unconfirmed.is_empty() {

@@ -326,6 +326,18 @@ impl HistoryBuilder {
         self.run.versions_skip = true;
     }
 
+    /// Says that the versions are these ranks.
+    #[doc(hidden)]
+    pub fn set_version_ranks(&mut self, ranks: super::Ranks) {
+        self.run.version_ranks = Some(ranks.into());
+    }
+
+    /// Says that the fencing tokens of the acquires are these ranks.
+    #[doc(hidden)]
+    pub fn set_fence_ranks(&mut self, ranks: super::Ranks) {
+        self.run.fence_ranks = Some(ranks.into());
+    }
+
     /// Moves all events so far to instant 0, because a list follows whose positions are its times.
     pub fn put_events_first(&mut self) {
         self.events.iter_mut().for_each(|event| event.time = Some(0));

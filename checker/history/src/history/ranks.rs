@@ -3,7 +3,7 @@
 //! A check needs only their order. So the reader replaces each by a *rank*, an integer in the same order, and the engine and the
 //! verifier see nothing else. Reports and writers turn a rank back into what was recorded.
 
-use super::{Function, History, HistoryBuilder, OpId};
+use super::{Function, History, OpId};
 use std::sync::Arc;
 
 /// The recorded value of each rank.
@@ -75,18 +75,5 @@ impl History {
     pub fn ranked_fence(&self, op: OpId) -> Option<&str> {
         let ranks = self.run.fence_ranks.as_deref().filter(|_| self.function(op) == Function::Acquire)?;
         ranks.json(self.returned(op).as_small_int()?)
-    }
-}
-
-#[doc(hidden)]
-impl HistoryBuilder {
-    /// Says that the versions are these ranks.
-    pub fn set_version_ranks(&mut self, ranks: Ranks) {
-        self.run.version_ranks = Some(Arc::new(ranks));
-    }
-
-    /// Says that the fencing tokens of the acquires are these ranks.
-    pub fn set_fence_ranks(&mut self, ranks: Ranks) {
-        self.run.fence_ranks = Some(Arc::new(ranks));
     }
 }

@@ -1,7 +1,6 @@
 //! Reading a data type's operations out of a history.
 
 use super::SpecKind;
-use super::named::Definition;
 use crate::advice::{Message, Setting, say};
 use crate::history::mention::after_line;
 use crate::history::{Datum, Function, History, KeyId, LockId, OpId, Outcome, Value};
@@ -144,8 +143,10 @@ impl SpecError {
             }
             Self::Ambiguous { functions } => {
                 let has_all = |kind: &&SpecKind| {
-                    let calls = || kind.definition().into_iter().flat_map(Definition::calls);
-                    functions.split(", ").all(|name| calls().any(|call| call.is_called(name)))
+                    let has = |name| {
+                        kind.definition().is_some_and(|of| of.calls().any(|call| call.is_called(name)))
+                    };
+                    functions.split(", ").all(has)
                 };
                 let naming = match SpecKind::NAMED.iter().find(has_all) {
                     Some(&kind) => {

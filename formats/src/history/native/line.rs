@@ -13,8 +13,10 @@ mod impossible;
 mod items;
 mod names;
 mod order;
+mod plain;
 mod records;
 mod repeats;
+mod template;
 mod time;
 mod versions;
 

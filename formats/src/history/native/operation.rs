@@ -11,11 +11,11 @@ use crate::event::{Event, Form};
 use crate::format::ReadOptions;
 use crate::input::Position;
 use crate::json::Token;
+use crate::ledger::OUTCOMES;
 use crate::meaning::{Fault, Parts as Said, Spelled, Words, is_steps};
 use crate::names::{self, Verb};
 use crate::scan::Tape;
 use crate::scan::flat;
-use crate::usage::OUTCOMES;
 use tribunal_history::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 

@@ -1,6 +1,6 @@
 //! The fields that records have had so far, at any depth. Each has a number, and a description of what is data in it.
 
-use super::roles::{Collections, Description};
+use super::roles::{Collections, Description, Purpose};
 use crate::format::ReadOptions;
 use crate::json::{Scanner, Token};
 use crate::record::RawRecord;
@@ -18,17 +18,6 @@ const DEEPEST: usize = 5;
 
 /// The names of the items of a list. A record with a longer list that must be entered has no template.
 const INDICES: [&str; 8] = ["0", "1", "2", "3", "4", "5", "6", "7"];
-
-/// Who looks at the records. This decides which values are words.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Purpose {
-    /// The mapping is applied to each record by itself.
-    Mapping { is_table: bool },
-    /// Inference looks at all records.
-    Inference,
-    /// So does a survey, which also lists the words of each field.
-    Survey,
-}
 
 #[derive(Debug)]
 pub(super) struct Field {

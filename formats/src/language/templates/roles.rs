@@ -1,6 +1,5 @@
 //! What a field may hold, by its path and the entries of the mapping that can reach it.
 
-use super::fields::Purpose;
 use crate::format::ReadOptions;
 use crate::identifiers::is_name;
 use crate::mapping::{DURATION, ERROR, Mapping, Place, REQUEST, TXN, Test, is_below, is_within, last_part};
@@ -9,6 +8,17 @@ use crate::words::answers::may_be_error;
 use crate::words::fields::{Word, word};
 use rustc_hash::FxHashSet;
 use tribunal_history::history::Datum;
+
+/// Who looks at the records. This decides which values are words.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Purpose {
+    /// The mapping is applied to each record by itself.
+    Mapping { is_table: bool },
+    /// Inference looks at all records.
+    Inference,
+    /// So does a survey, which also lists the words of each field.
+    Survey,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Role {

@@ -1,7 +1,7 @@
 //! How a field of the standard form is made of the data of a record.
 
+use crate::identifiers::name_of_client;
 use crate::json::Token;
-use crate::usage::name_of_client;
 use std::fmt::Write;
 use tribunal_history::history::{Datum, HistoryBuilder, Value};
 

@@ -1,8 +1,8 @@
 //! Which values are data. The general path must treat all values of one sort alike, so each test of a value there has its counterpart
 //! here. A value that such a test could single out is a word.
 
-use super::fields::{Purpose, is_empty};
-use super::roles::{Description, Role};
+use super::fields::is_empty;
+use super::roles::{Description, Purpose, Role};
 use crate::clock::{JEPSEN_NONE, Typed};
 use crate::json::{Token, is_unusual_float, python};
 use crate::ledger::says_done;

@@ -6,6 +6,7 @@ pub(super) use conditions::Recorded;
 
 use super::field::Name;
 use super::{Field, Record};
+use crate::identifiers::name_of_client;
 use crate::ledger::says_done;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, is_below, is_within};
 use crate::names::{self, Member, Verb};
@@ -325,18 +326,6 @@ fn combine(row: &mut Record, member: Member, paths: &[Box<str>], places: &[Place
     };
     row.release(member);
     row.fields.push(Field { is_placed: true, ..Field::new(member, value, own_position.unwrap_or(0)) });
-}
-
-pub(crate) fn name_of_client(parts: Vec<Datum>) -> Datum {
-    Datum::text(&Vec::from_iter(parts.into_iter().map(part_of_name)).join("/"))
-}
-
-/// A part of the name of a client, in quotes if different parts could otherwise give one name.
-fn part_of_name(part: Datum) -> String {
-    match part {
-        Datum::Text(text) if !text.contains(['/', '"']) => text.into(),
-        other => other.to_string(),
-    }
 }
 
 fn ignore<'p>(row: &mut Record, paths: impl Iterator<Item = &'p Box<str>>) {

@@ -3,13 +3,10 @@
 //! That reading causes no false alarm, so it is a default of the formats, and holds without inference too.
 //! The [ledger](crate::ledger) gets the errors, and proposes their other readings.
 
-use super::inference::meanings::Meanings;
-use super::inference::written::written;
 use super::zeros::{is_zero, reads, result};
-use super::{Field, Op, Record};
-use crate::assumption::{Assumption, AssumptionKind};
+use super::{Field, Record};
 use crate::ledger::{ErrorReport, Stated, is_blank_error, is_ignored, says_done};
-use crate::mapping::{ERROR, Mapping, is_within};
+use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::recording::Source;
 use crate::words::answers::{is_error, is_timeout, is_unexplained_status, yes_or_no};
@@ -45,39 +42,6 @@ fn report(row: &Record, source: &Source<'_>) -> Option<ErrorReport> {
     let unused = row.fields.iter().filter(|field| field.member.is_none());
     let status = status.map(|field| (&*field.name, field.value.clone()));
     ErrorReport::new(function, stated, status, unused.map(|field| (&*field.name, field.value.clone())))
-}
-
-/// Lets an error inside a result count like one beside it.
-pub(super) fn infer_nested(rows: &mut [Record], ops: &[Op], meanings: &mut Meanings, source: &Source<'_>) {
-    let mut is_found = false;
-    meanings.infer(rows, |rows, known| in_results(rows, ops, known).inspect(|_| is_found = true));
-    if is_found {
-        rows.iter_mut().for_each(|row| mark(row, source));
-    }
-}
-
-/// The entries that take the errors out of the objects that are results, if there are any.
-fn in_results(rows: &[Record], ops: &[Op], known: &Mapping) -> Option<Assumption> {
-    let (result, path) = rows.iter().find_map(|row| {
-        let result = row.field(Member::Result)?;
-        let Datum::Map(fields) = &result.value else { return None };
-        let (name, _) = fields.iter().find(|(name, value)| is_error(name) && !is_blank_error(value))?;
-        Some((&*result.name, format!("{}.{name}", &*result.name)))
-    })?;
-
-    // A stored document may have such a field too.
-    let stores_objects = written(rows, ops).iter().any(|value| matches!(value, Datum::Map(_)));
-    let has_others = rows.iter().any(|row| error(row).is_some());
-    let is_explained = known.has_role(ERROR) || known.all_paths().any(|own| is_within(own, &path));
-    if stores_objects || has_others || is_explained {
-        return None;
-    }
-
-    let mut mapping = Mapping::default();
-    known.paths(Member::Result).iter().for_each(|own| mapping.add_field(Member::Result.name(), own));
-    mapping.add_field(Member::Result.name(), result);
-    mapping.add_field(ERROR, &path);
-    Some(Assumption::new(AssumptionKind::Layout, mapping))
 }
 
 /// Whether only the steps for all records can give the status of this one a meaning.

@@ -6,23 +6,20 @@
 //!
 //! | question | files |
 //! | --- | --- |
-//! | Could the whole history reveal more than its lines did? | [`triggers`] |
-//! | Which few records stand for all? | [`sample`] |
 //! | Which fields are the standard ones? | [`members`], [`flags`], [`missing`], [`values`] |
-//! | What do functions, statuses and results mean? | [`functions`], [`answers`], [`balances`] |
+//! | What do functions, statuses and results mean? | [`functions`], [`answers`], [`errors`], [`balances`] |
 //! | What should an error say about the layout of the whole file? | [`two_lines`], [`restart`] |
 
 pub(super) mod answers;
 pub(super) mod balances;
 pub(super) mod candidates;
+pub(super) mod errors;
 pub(super) mod flags;
 pub(super) mod functions;
 pub(super) mod meanings;
 pub(super) mod members;
 pub(super) mod missing;
 pub(super) mod restart;
-pub(super) mod sample;
-pub(super) mod triggers;
 pub(super) mod two_lines;
 pub(super) mod values;
 pub(super) mod written;

@@ -1,7 +1,7 @@
 //! Applies the user's mapping to the records of a reader that has functions and fields of its own. Nothing is inferred.
 
-use super::field::Layouts;
 use super::inference::meanings::Meanings;
+use super::layouts::Layouts;
 use super::repeats::Repeats;
 use super::{Record, apply, times};
 use crate::error::FormatError;

@@ -34,6 +34,7 @@ pub(crate) use types::nearer;
 pub(super) use types::{Type, claim_members, near, own_types};
 
 use super::entries::IdleEntry;
+use super::inference::errors::infer_nested;
 use super::inference::meanings::Meanings;
 use super::inference::{answers, flags, functions};
 use super::{Op, Record};
@@ -49,7 +50,9 @@ use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Returns;
-use types::Words;
+
+/// The functions of a history, in lower case and without separators.
+type Words = BTreeSet<String>;
 
 /// The error about an operation that fits no call. The caller adds the file.
 fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<Phrase>) -> FormatError {
@@ -91,7 +94,7 @@ impl<'a> Translation<'a> {
         let Some(mut candidates) = self.candidates(&words) else { return Ok(None) };
 
         versions::choose_field(self.rows);
-        let mut vocabulary = Vocabulary::new(self.own);
+        let mut vocabulary = Vocabulary::new(self.own.iter().map(|kind| kind.definition));
         let mut operations = self.collect(&words, &candidates.kinds, &mut vocabulary)?;
         let expects_version = self.narrow_by_versions(&mut candidates, &mut operations)?;
         let kinds = candidates.kinds;
@@ -233,7 +236,7 @@ impl<'a> Translation<'a> {
         let ops = Vec::from_iter(operations.iter().filter(|op| !listings.contains(&op.word)).map(|op| op.op));
         let has_header = self.header.is_some();
         if !has_header && !self.source.is_jepsen() {
-            super::errors::infer_nested(self.rows, &ops, self.meanings, self.source);
+            infer_nested(self.rows, &ops, self.meanings, self.source);
         }
         self.meanings.infer(self.rows, |rows, _| answers::of_objects(rows, &ops, has_header, self.initial));
         true

@@ -14,7 +14,7 @@ pub(crate) struct Record {
     /// The text that contains the members.
     pub(crate) text: Box<str>,
     pub(super) fields: Vec<Field>,
-    /// How many records it stands for. In a [sample](super::inference::sample), a model stands for its repeats too.
+    /// How many records it stands for. In a [sample](super::sample), a model stands for its repeats too.
     pub(super) weight: u64,
     /// In a sample: its place among the models.
     pub(super) place: u32,

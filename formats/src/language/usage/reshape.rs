@@ -1,6 +1,7 @@
 //! The entries of a mapping that change which records there are: `each`, `drop`, `spec` in a rule, and one time for each record.
 
-use super::field::{Field, Layouts};
+use super::field::Field;
+use super::layouts::Layouts;
 use super::{Op, Record, apply, pairs};
 use crate::error::{Cause, ErrorKind, FormatError};
 use crate::json::object;

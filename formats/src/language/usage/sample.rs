@@ -19,7 +19,7 @@ use crate::mapping::{Mapping, Meaning, REQUEST, TXN, is_within, last_part};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::templates::{Role, Shape, is_word};
-use crate::usage::field::Layouts;
+use crate::usage::layouts::Layouts;
 use crate::usage::repeats::{Entry, Hole, Repeats};
 use crate::usage::times::{Interval, Records};
 use crate::usage::{Field, Op, Record, Usage, named, statements, variants};
@@ -30,7 +30,7 @@ use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 
 /// Follows the steps, to know whether the whole records still stand for all.
-pub(in crate::language::usage) struct Sampling {
+pub(super) struct Sampling {
     repeats: Arc<Repeats>,
     /// The converted times of all records.
     intervals: Vec<Interval>,
@@ -39,17 +39,17 @@ pub(in crate::language::usage) struct Sampling {
 }
 
 impl Sampling {
-    pub(in crate::language::usage) fn new(repeats: Arc<Repeats>) -> Self {
+    pub(super) fn new(repeats: Arc<Repeats>) -> Self {
         Self { holds: repeats.count() > 0, repeats, intervals: Vec::new() }
     }
 
     /// Gives the sample up unless a condition holds.
-    pub(in crate::language::usage) fn require(&mut self, condition: impl FnOnce() -> bool) {
+    pub(super) fn require(&mut self, condition: impl FnOnce() -> bool) {
         self.holds = self.holds && condition();
     }
 
     /// Leaves out the repeats of the models that a step has left out.
-    pub(in crate::language::usage) fn follow(&mut self, rows: &mut [Record]) {
+    pub(super) fn follow(&mut self, rows: &mut [Record]) {
         self.require(|| rows.is_sorted_by(|one, next| one.place < next.place));
         if !self.holds {
             self.repeats = Arc::default();
@@ -64,16 +64,12 @@ impl Sampling {
     }
 
     /// All records, for the conversion of their times.
-    pub(in crate::language::usage) fn records<'r>(&'r mut self, rows: &'r mut [Record]) -> Records<'r> {
+    pub(super) fn records<'r>(&'r mut self, rows: &'r mut [Record]) -> Records<'r> {
         Records { rows, repeats: &self.repeats, intervals: &mut self.intervals }
     }
 
     /// `rows` are the whole records in their standard form.
-    pub(in crate::language::usage) fn finish(
-        &mut self,
-        rows: &[Record],
-        mapping: &Mapping,
-    ) -> Option<Sample> {
+    pub(super) fn finish(&mut self, rows: &[Record], mapping: &Mapping) -> Option<Sample> {
         if !self.holds {
             return None;
         }
@@ -139,10 +135,7 @@ impl Sample {
 }
 
 /// The whole records with their weights, and the others. `None` if it is already clear that all are needed, or little would be saved.
-pub(in crate::language::usage) fn draw(
-    usage: &Usage,
-    source: &Source<'_>,
-) -> Option<(Vec<Record>, Arc<Repeats>)> {
+pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, Arc<Repeats>)> {
     let Usage { rows, repeats, .. } = usage;
     let mapping = &source.options.mapping;
     if repeats.count() <= rows.len() || !fits_options(source) {
@@ -212,7 +205,7 @@ fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
 }
 
 /// Whether the data of records with standard fields cannot make them those of transactions, a map or an ordered set.
-pub(in crate::language::usage) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool {
+pub(super) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool {
     rows.iter().all(|row| row.function().and_then(statements::marker).is_none())
         && spec != Some(SpecKind::Set.name())
         && !named::deletes_have_results(rows, ops)
@@ -220,7 +213,7 @@ pub(in crate::language::usage) fn fits_type(rows: &[Record], ops: &[Op], spec: O
 
 /// Whether the results of records with standard functions are understood without a look at the data of others.
 /// A read may return an object, as long as [`fits_results`] holds later.
-pub(in crate::language::usage) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool {
+pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool {
     use Function::{Append, Call, Cas, Echo, Transfer, Txn};
 
     // Another value than the argument is a result.
@@ -252,7 +245,7 @@ pub(in crate::language::usage) fn fits_operations(rows: &[Record], ops: &[Op], i
 }
 
 /// Whether the data has been taken out of all objects that are results.
-pub(in crate::language::usage) fn fits_results(rows: &[Record]) -> bool {
+pub(super) fn fits_results(rows: &[Record]) -> bool {
     let is_taken = |result: &Datum| is_scalar(result) || has_only_words(result);
     rows.iter().filter_map(|row| row.get(Member::Result)).all(is_taken)
 }

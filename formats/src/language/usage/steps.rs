@@ -10,10 +10,10 @@ mod transactions;
 
 use super::entries::{self, IdleEntry};
 use super::inference::meanings::Meanings;
-use super::inference::sample::{Sample, Sampling};
 use super::interpretation::{Context, Findings, Interpretation};
 use super::named::{self, Type};
 use super::repeats::Repeats;
+use super::sample::{Sample, Sampling};
 use super::{Record, clients, declared, pairs, reshape, results, retries};
 use crate::assumption::Assumption;
 use crate::error::{ErrorKind, FormatError};

@@ -6,6 +6,7 @@ mod shapes;
 
 pub(super) use census::Census;
 
+use super::interpretation::ReadAlone;
 use super::zeros::reads;
 use super::{Interpretation, Record, keys};
 use crate::assumption::AssumptionKind;
@@ -17,7 +18,7 @@ use crate::recording::Source;
 use crate::survey::{Found, Status, Term};
 use crate::words::is_error;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal_history::history::{Datum, Function, History, Outcome};
+use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::SpecKind;
 
 /// What the function of one record has become.
@@ -27,9 +28,6 @@ enum Called<'r> {
     Dropped,
     Standard(&'r str),
 }
-
-/// Makes a history of some standard records, as a data type.
-pub(crate) type ReadAlone<'a> = &'a dyn Fn(&[Record], Option<&str>) -> Result<History, FormatError>;
 
 /// What has become of the records of a census. `error` is the one at which the steps have stopped.
 pub(super) fn found(

@@ -9,7 +9,7 @@
 //! | the result `{"Err":"Timeout"}` | an error |
 //! | any other variant as the result | a status, which the ledger asks about |
 
-use super::field::Layouts;
+use super::layouts::Layouts;
 use super::zeros::reads;
 use super::{Field, Record};
 use crate::mapping::{Mapping, Test, is_below};

@@ -3,7 +3,6 @@
 use super::super::line::Draft;
 use super::{Heading, Table};
 use crate::format::{Format, ReadOptions};
-use crate::read::needs_records;
 use crate::recording::{Mode, Parsed, Recording, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -47,7 +46,7 @@ pub fn read<T, E>(
     mut rows: impl FnMut(Pass<'_>) -> Result<(Vec<Recording>, T), E>,
 ) -> Result<(Vec<Recording>, T), E> {
     let whole = Pass { options, mode: Mode::Together };
-    if needs_records(Format::Table, options) {
+    if options.needs_records(Format::Table) {
         return rows(whole);
     }
     let met = AtomicBool::new(false);

@@ -1,8 +1,8 @@
 //! The fast path: a record whose [template](crate::templates) is known gets the treatment of an earlier one.
 
-use super::super::plain::{Appended, Step};
 use super::super::row::{Cell, Field, Row};
-use super::super::template::{Interval, Template};
+use super::plain::{Appended, Step};
+use super::template::{Interval, Template};
 use super::{Draft, LineRules, Scratch};
 use crate::format::Format;
 use crate::input::{Input, Taken};

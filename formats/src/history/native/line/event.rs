@@ -3,8 +3,8 @@
 use super::super::custom;
 use super::super::operation::{Phase, answer, pair, parts, verb, words};
 use super::super::parts::{Parts, process};
-use super::super::plain::{Plain, Step};
 use super::super::row::{Field, Row};
+use super::plain::{Plain, Step};
 use super::time::typed;
 use super::{Draft, Scratch, Style, refused, spec};
 use crate::clock::JEPSEN_NONE;
@@ -374,13 +374,7 @@ impl Draft<'_> {
 
     /// Does for a plain event of a followed history what [`event`](Self::event) does for any other.
     #[inline]
-    pub(in crate::history::native) fn watch_plain(
-        &mut self,
-        plain: &Plain,
-        data: &[Token<'_>],
-        op: OpId,
-        line: u64,
-    ) {
+    pub(super) fn watch_plain(&mut self, plain: &Plain, data: &[Token<'_>], op: OpId, line: u64) {
         self.position += 1;
         let is_call = plain.step == Step::Call;
         if !is_call && plain.outcome == Outcome::Ok {

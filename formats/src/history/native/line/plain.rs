@@ -8,8 +8,8 @@ mod event;
 
 pub(super) use append::Appended;
 
-use super::line::Draft;
-use super::row::Field;
+use super::super::row::Field;
+use super::Draft;
 use crate::format::NilRead;
 use crate::json::Token;
 use crate::names;

@@ -1,7 +1,7 @@
 //! Makes operations of the records that were held back as [repeats](crate::usage) of a model.
 
-use super::super::template::Template;
 use super::cache::Instance;
+use super::template::Template;
 use super::{Draft, Scratch};
 use crate::record::Syntax;
 use crate::usage::{Entry, Record, Sample};

@@ -1,8 +1,8 @@
 //! What the general path makes of all records that have one [template](crate::templates).
 
-use super::line::Draft;
+use super::super::row::Field;
+use super::Draft;
 use super::plain::Plain;
-use super::row::Field;
 use crate::json::Token;
 use crate::ledger::{Stated, may_say_why};
 use crate::names::{Called, Verb};

@@ -1,7 +1,8 @@
 //! Chooses the type of a history, and the call of each operation.
 
-use super::operation::Operation;
-use super::types::{Type, Words};
+use super::Words;
+use super::operation::{Operation, Reading};
+use super::types::Type;
 use super::{entries, fields, fit, wrong_call};
 use crate::error::FormatError;
 use crate::mapping::Meaning;
@@ -11,14 +12,6 @@ use tribunal_history::advice::{Setting, at_line, say};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Returns};
-
-/// The call that an operation is.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Reading {
-    pub(super) call: &'static Call,
-    /// All its recorded results are null, because the client's function returns nothing.
-    pub(super) is_void: bool,
-}
 
 /// Gives each operation its call in the one type that fits. If several built-in types read everything alike, the first is the simplest.
 pub(super) fn assign<'a>(

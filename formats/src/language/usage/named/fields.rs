@@ -1,7 +1,6 @@
 //! What the fields are that have no standard meaning: arguments, keys and codes.
 
 use super::super::Field;
-use super::types::Type;
 use crate::names::Member;
 use crate::usage::inference::functions::plain;
 use crate::words::answers::CODES;
@@ -50,11 +49,11 @@ pub(super) struct Vocabulary {
 
 impl Vocabulary {
     /// That of these types of the user's, or else of all built-in ones.
-    pub(super) fn new(own: &[Type<'_>]) -> Self {
-        let types = match own {
-            [] => SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).collect(),
-            own => own.iter().map(|kind| kind.definition).collect(),
-        };
+    pub(super) fn new(own: impl Iterator<Item = &'static Definition>) -> Self {
+        let mut types = Vec::from_iter(own);
+        if types.is_empty() {
+            types.extend(SpecKind::NAMED.iter().filter_map(|kind| kind.definition()));
+        }
         Self { types, roles: FxHashMap::default() }
     }
 

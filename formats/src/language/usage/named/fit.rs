@@ -1,10 +1,9 @@
 //! Reads an operation as one call of a type: its arguments, and its response.
 
 use super::super::zeros::is_zero;
-use super::calls::Reading;
 use super::errors::word;
 use super::fields::place;
-use super::operation::Operation;
+use super::operation::{Operation, Reading, Standard};
 use super::wrong_call;
 use crate::error::{Cause, FormatError};
 use crate::mapping::Meaning;
@@ -13,13 +12,6 @@ use crate::usage::inference::functions::plain;
 use crate::words::answers::Tells;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};
-
-/// What the records of an operation have in their standard form.
-pub(super) struct Standard {
-    pub(super) argument: Datum,
-    pub(super) outcome: Outcome,
-    pub(super) result: Option<Datum>,
-}
 
 pub(super) fn standard(definition: &Definition, op: &Operation<'_>) -> Result<Standard, FormatError> {
     let call = op.call();

@@ -2,12 +2,9 @@
 
 use super::super::errors::{has_only_error, has_result, lacks_answer};
 use super::super::{Field, Op, Record};
-use super::calls::Reading;
 use super::errors::{Status, blames_version};
 use super::fields::{Role, Vocabulary};
-use super::fit::Standard;
-use super::types::Words;
-use super::wrong_call;
+use super::{Words, wrong_call};
 use crate::error::FormatError;
 use crate::ledger::is_blank_error;
 use crate::mapping::{Mapping, Meaning};
@@ -55,6 +52,21 @@ pub(super) struct Operation<'a> {
     /// The version that it found or made.
     pub(super) version: Option<Datum>,
     pub(super) reading: Option<Reading>,
+}
+
+/// The call that an operation is.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Reading {
+    pub(super) call: &'static Call,
+    /// All its recorded results are null, because the client's function returns nothing.
+    pub(super) is_void: bool,
+}
+
+/// What the records of an operation have in their standard form.
+pub(super) struct Standard {
+    pub(super) argument: Datum,
+    pub(super) outcome: Outcome,
+    pub(super) result: Option<Datum>,
 }
 
 /// All operations of a history.

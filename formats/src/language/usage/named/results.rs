@@ -1,10 +1,11 @@
 //! Whether results are values or say something else. The rules are [those of registers](crate::usage::inference::answers::old_values).
 
 use super::super::{Field, Record};
+use super::Words;
 use super::errors::word;
 use super::fields::place;
 use super::operation::Operation;
-use super::types::{Type, Words};
+use super::types::Type;
 use super::wrong_call;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::FormatError;

@@ -1,22 +1,18 @@
 //! The data types that a history may be of: the built-in ones, and those that the user has defined.
 
 use super::super::{Op, Record, keys};
-use super::{fields, versions, wrong_call};
+use super::{Words, fields, versions, wrong_call};
 use crate::error::{Cause, FormatError};
 use crate::format::ReadOptions;
 use crate::names::{Member, Verb};
 use crate::usage::inference::functions;
 use rustc_hash::{FxHashMap, FxHashSet};
-use std::collections::BTreeSet;
 use std::fmt;
 use tribunal_base::sort::Sort;
 use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Definition, Returns};
-
-/// The functions of a history, in lower case and without separators.
-pub(super) type Words = BTreeSet<String>;
 
 /// A data type whose calls are identified by name.
 #[derive(Clone, Copy, Debug)]

@@ -9,7 +9,9 @@ use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::Format;
 use crate::mapping::Hint;
 use crate::names::{Member, Verb};
-use crate::usage::inference::{answers, balances, flags, functions, sample};
+use crate::usage::inference::errors::infer_nested;
+use crate::usage::inference::{answers, balances, flags, functions};
+use crate::usage::sample;
 use tribunal_history::history::{Function, MadeUpTimes};
 use tribunal_history::spec::SpecKind;
 
@@ -35,7 +37,7 @@ impl Steps<'_> {
             self.infer(|rows| functions::may_be_of_map(rows, &ops));
         }
         if self.header.is_none() && !source.is_jepsen() {
-            errors::infer_nested(&mut self.rows, &ops, &mut self.meanings, source);
+            infer_nested(&mut self.rows, &ops, &mut self.meanings, source);
         }
 
         self.sampling.require(|| sample::fits_operations(&self.rows, &ops, self.meanings.infers()));

@@ -5,7 +5,8 @@ use super::Steps;
 use crate::error::FormatError;
 use crate::format::Format;
 use crate::names::Member;
-use crate::usage::inference::{answers, flags, members, sample, values};
+use crate::usage::inference::{answers, flags, members, values};
+use crate::usage::sample;
 
 impl Steps<'_> {
     /// `arguments` are the names of fields that a data type of the user's has claimed.

@@ -18,7 +18,7 @@ pub(super) struct Micros {
 impl Draft<'_> {
     /// Returns `None`, and appends nothing, if the record must take the general path.
     #[inline(always)]
-    pub(in crate::history::native) fn append_plain(
+    pub(in crate::history::native::line) fn append_plain(
         &mut self,
         plain: &Plain,
         data: &[Token<'_>],
@@ -93,7 +93,7 @@ impl Draft<'_> {
     }
 
     /// Does for a record that was just appended what the general path does beside that.
-    pub(in crate::history::native) fn account_for_plain(
+    pub(in crate::history::native::line) fn account_for_plain(
         &mut self,
         plain: &Plain,
         model: &Record,
@@ -144,7 +144,7 @@ impl Draft<'_> {
 
 /// An operation that a record has just begun, ended or appended.
 #[derive(Clone, Copy)]
-pub(in crate::history::native) struct Appended {
+pub(in crate::history::native::line) struct Appended {
     pub op: OpId,
     pub line: u64,
 }

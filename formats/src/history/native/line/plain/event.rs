@@ -17,7 +17,7 @@ impl Draft<'_> {
 
     /// Like [`append_plain`](Self::append_plain), for a history that is checked as it comes.
     #[inline]
-    pub(in crate::history::native) fn follow_plain(
+    pub(in crate::history::native::line) fn follow_plain(
         &mut self,
         plain: &Plain,
         data: &[Token<'_>],
@@ -119,7 +119,7 @@ impl Draft<'_> {
 impl Plain {
     /// The position of an event among all events, if it names one.
     #[inline(always)]
-    pub(in crate::history::native) fn index(&self, data: &[Token<'_>]) -> Option<i64> {
+    pub(in crate::history::native::line) fn index(&self, data: &[Token<'_>]) -> Option<i64> {
         if let Token::Int(index) = data[self.index?] { Some(index) } else { None }
     }
 }
