@@ -59,7 +59,10 @@ impl<'f> Splitter<'f> {
         let mut written = 0;
         let mut cells = 0;
         loop {
-            let is_over = read == input.bytes().len() && !input.more()?;
+            if read == input.bytes().len() {
+                // Without more bytes, the reader ends the row.
+                input.more()?;
+            }
             let (result, more_read, more_written, more_cells) = self.reader.read_record(
                 &input.bytes()[read..],
                 &mut self.unquoted[written..],
@@ -79,7 +82,8 @@ impl<'f> Splitter<'f> {
                         .iter()
                         .rposition(|byte| !matches!(byte, b'\r' | b'\n'))
                         .map_or(0, |last| last + 1);
-                    if is_over && memchr_iter(b'"', row).count() % 2 == 1 && row[..length].contains(&b'\n') {
+                    let is_open = memchr_iter(b'"', row).count() % 2 == 1 && row[..length].contains(&b'\n');
+                    if is_open && read == input.bytes().len() && !input.more()? {
                         return Err(self.unfinished(input.place().line));
                     }
                     return Ok(Extent { length, quoted_cells: Some(cells) });
